@@ -7,7 +7,10 @@ struct cell_range {
     uint64_t first, last;
 };
 
-/** Returns how many squares of 2^bits cells a range touches. A range around the earth touches none twice. */
+/**
+ * Returns how many squares of 2^bits cells a range touches. If the range wraps around the earth, no square is
+ * counted twice.
+ */
 static uint64_t count_squares(struct cell_range range, unsigned bits) {
     const uint64_t count = (range.last >> bits) - (range.first >> bits) + 1, all = UINT64_C(1) << (32 - bits);
     return count < all ? count : all;
@@ -29,7 +32,7 @@ uint64_t bzd_circle_cover_init(struct bzd_circle_cover *cover, const struct bzd_
     for (uint64_t i = 0; i < squares; i++) {
         const uint64_t low = bzd_code_of_cell(((axes[0].first >> bits) + i % columns) << bits,
                                               ((axes[1].first >> bits) + i / columns) << bits);
-        const uint64_t end = low + (UINT64_C(1) << 2 * bits); /* This is 0 after the last square. */
+        const uint64_t end = low + (UINT64_C(1) << 2 * bits); /* This wraps to 0 for the last square. */
         cover->ranges[i].rank = bzd_pairs_rank(tree, low);
         cover->ranges[i].count =
             (end != 0 ? bzd_pairs_rank(tree, end) : bzd_pairs_count(tree)) - cover->ranges[i].rank;

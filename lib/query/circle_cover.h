@@ -16,7 +16,7 @@ struct bzd_circle_cover {
     } ranges[BZD_COVER_SQUARES_MAX]; /**< They do not overlap, and the unused ones are empty. */
 };
 
-/** Fills a zeroed cover, and returns the number of its pairs. */
+/** Fills a zeroed cover, and returns the number of index pairs (index/pairs.h) in its ranges. */
 uint64_t bzd_circle_cover_init(struct bzd_circle_cover *cover, const struct bzd_pairs *tree,
                                const double center[2], double radius_m);
 

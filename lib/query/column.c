@@ -6,8 +6,10 @@
 #include "query/json_column.h"
 #include "query/planner.h"
 
-/** Describes a hash field or a JSON path that the index does not declare. Returns NULL if the query has
- * failed. */
+/**
+ * Creates a temporary field definition for a hash field or a JSON path that the index does not declare.
+ * Returns NULL if the query has failed.
+ */
 static const struct bzd_field *undeclared(struct bzd_execution *execution, const char *name, bool is_number) {
     if (execution->view.declared->type == BLITZDB_TYPE_STRING) {
         bzd_execution_fail(execution, BLITZDB_INVALID, name,
@@ -26,7 +28,10 @@ static const struct bzd_field *undeclared(struct bzd_execution *execution, const
     return field;
 }
 
-/** A pipeline calls this before the planner has validated the filter. */
+/**
+ * Searches a filter recursively. It must tolerate an invalid filter, because a pipeline calls it before the
+ * planner has validated the filter.
+ */
 static const blitzdb_filter *find_distance(struct bzd_execution *execution, const blitzdb_filter *filter,
                                            struct bzd_slice name, unsigned depth) {
     const blitzdb_filter *found = NULL;
@@ -108,7 +113,7 @@ bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *executi
     columns->count = execution->query.column_count;
     if (columns->count == 0 && !is_ranked(execution))
         return true;
-    const size_t room = columns->count + (columns->count < SIZE_MAX); /* A hidden score may follow. */
+    const size_t room = columns->count + (columns->count < SIZE_MAX); /* Leaves room for a hidden score. */
     columns->are_grouped = columns->count > 0 && bzd_column_is_grouped(given->kind);
     columns->all = bzd_execution_alloc(execution, room, sizeof *columns->all);
     columns->sort_keys = bzd_execution_alloc(execution, room, 2 * sizeof *columns->sort_keys);

@@ -20,7 +20,7 @@ struct bzd_column {
 struct bzd_sort_key {
     size_t column;
     int32_t order;
-    /** the field whose rules compare byte strings; NULL compares them as they are */
+    /** The field whose rules apply to comparing strings. If it is NULL, strings are compared bytewise. */
     const blitzdb_field *words;
 };
 
@@ -45,11 +45,16 @@ bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *executi
 bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution, uint32_t kind,
                      const char *name);
 
-/** Returns the WITHIN filter that gives this name to its distance, or NULL. The search can fail the query. */
+/**
+ * Returns the WITHIN filter whose distance has this name, or NULL. The query fails if the filter is nested
+ * too deeply or the time limit is reached.
+ */
 const blitzdb_filter *bzd_column_find_distance(struct bzd_execution *execution, const char *name);
 
-/** Reads the value by which a key is sorted and grouped. A value from a JSON document may be in `text`, as
- * with bzd_json_column_value(). */
+/**
+ * Reads the value by which a key is sorted and grouped. A value from a JSON document may be stored in `text`,
+ * as with bzd_json_column_value().
+ */
 void bzd_column_read(const struct bzd_column *column, struct bzd_execution *execution, const uint8_t *entry,
                      struct bzd_buffer *text, blitzdb_datum *datum_out);
 

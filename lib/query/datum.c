@@ -43,7 +43,10 @@ int bzd_datum_compare(const blitzdb_datum *a, const blitzdb_datum *b) {
     return (difference > 0) - (difference < 0);
 }
 
-/** Returns a code such that no other code lies between it and the number. */
+/**
+ * Returns the code of the number, or else that of an adjacent value if the format cannot represent the
+ * number.
+ */
 static uint64_t code_beside(const blitzdb_datum *number, uint32_t format) {
     if (format == BLITZDB_NUMBER_FLOATING)
         return bzd_code_of_real(number->real);

@@ -1,6 +1,8 @@
 /**
  * @file
  * @brief Converts between blitzdb_datum and the sort codes of numbers, and compares numbers without rounding.
+ *
+ * A *code* is a 64-bit unsigned integer that sorts in the same order as the number that it encodes.
  */
 #ifndef BZD_DATUM_H
 #define BZD_DATUM_H
@@ -14,8 +16,8 @@ static inline struct bzd_slice bzd_datum_bytes(const blitzdb_datum *datum) {
 }
 
 /**
- * Returns true if a bound is open. A datum with a value but without a kind is a caller's mistake, and is not
- * treated as open.
+ * Returns true if one end of a range is open, which means that it has no bound. A datum with a value but
+ * without a kind is a caller's mistake, and is not treated as open.
  */
 static inline bool bzd_datum_is_open(const blitzdb_datum *end) {
     return end->kind == BLITZDB_DATUM_NONE && end->integer == 0 && end->real == 0 && end->bytes.size == 0;

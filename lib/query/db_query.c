@@ -14,8 +14,8 @@ struct pipeline {
     struct bzd_result result;
     struct bzd_column near; /* has a `measure` if the query wants only the nearest keys */
     uint64_t total;
-    uint64_t prefix;  /* in an ordered scan, the ordered part of the latest key's code */
-    bool counts;      /* the total is wanted, and cannot be computed from ranks */
+    uint64_t prefix;  /* in an ordered scan, the part of the latest key's code that is in sort order */
+    bool counts;      /* the total is wanted, and the index cannot supply it without a scan */
     bool must_buffer; /* no row may be emitted before the scan has ended */
     bool has_enough;
 };
@@ -25,8 +25,10 @@ static void report_total(const struct bzd_execution *execution, uint64_t total) 
         *execution->query.total_out = total;
 }
 
-/** Returns true if this key of an ordered scan, and so every later key, sorts after all earlier keys. The
- * code of a word orders only its first four bytes. */
+/**
+ * Returns true if this key of an ordered scan, and so every later key, sorts after all earlier keys. The sort
+ * code of a WORD value reflects the order of only its first four bytes.
+ */
 static bool starts_new_prefix(struct pipeline *pipeline, uint64_t code) {
     const uint64_t before = pipeline->prefix;
     const bool is_word = pipeline->scan.order->is.kind == BLITZDB_FIELD_WORD;
@@ -63,8 +65,10 @@ static bool take_keys(void *user, struct bzd_key_batch *batch, uint64_t keys) {
     return pipeline->counts || !pipeline->has_enough;
 }
 
-/** Scans in the order of a field. If the matches turn out to lie far from its start, it sorts the candidates
- * instead, and skips the rows that it has already emitted. */
+/**
+ * Scans in the order of a field. If the matches turn out to be far from the start of that order, it sorts the
+ * candidates instead, and skips the rows that it has already emitted.
+ */
 static void scan_in_order(struct pipeline *pipeline, const struct bzd_field *field, bool is_descending) {
     struct bzd_result *result = &pipeline->result;
     blitzdb_query *query = &result->execution->query;
@@ -227,14 +231,17 @@ blitzdb_status bzd_query_execute(struct bzd_execution *execution, blitzdb *db, c
     return bzd_error_complete(execution->query.error, bzd_execution_end(execution));
 }
 
-/** The receiver of the rows of a query whose keys count as used. */
+/** The caller's row callback, which is wrapped when the returned keys must be marked as recently used. */
 struct row_receiver {
     blitzdb *db;
     blitzdb_row_fn fn;
     void *user;
 };
 
-/** Keeps LRU and LFU from evicting documents that are read only by queries. */
+/**
+ * Marks the key of a row as used, and passes the row to the caller. This keeps LRU and LFU from evicting
+ * documents that are read only by queries.
+ */
 static int mark_and_pass_on(void *user, const blitzdb_row *row) {
     const struct row_receiver *receiver = user;
     const blitzdb *db = receiver->db;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Runs a query from its checks to its last row.
+ * @brief Runs a query, from validating it to emitting its last row.
  */
 #ifndef BZD_DB_QUERY_H
 #define BZD_DB_QUERY_H
@@ -12,13 +12,15 @@
 blitzdb_status bzd_query_execute(struct bzd_execution *execution, blitzdb *db, const blitzdb_query *query,
                                  blitzdb_row_fn fn, void *user);
 
-/* These are the two parts of bzd_query_execute(), for a caller that completes the query when it knows the
- * index. If the first returns BLITZDB_OK, the caller must call bzd_execution_end(). */
+/* These are the two parts of bzd_query_execute(), for a caller that needs to see the index before it fills in
+ * the rest of the query. If the first returns BLITZDB_OK, the caller must call bzd_execution_end(). */
 blitzdb_status bzd_query_begin(struct bzd_execution *execution, blitzdb *db, const blitzdb_query *query);
 void bzd_query_run(struct bzd_execution *execution, blitzdb_row_fn fn, void *user);
 
-/** Copies a caller's query, which may be of an earlier release, and clears its error. Returns INVALID if its
- * size is unknown. The `error` of the copy can be used even then. */
+/**
+ * Copies a caller's query, which may have the layout of an earlier release, and clears its error. Returns
+ * INVALID if its `struct_size` is unknown. The `error` of the copy can be used even then.
+ */
 blitzdb_status bzd_query_copy(const blitzdb_query *given, blitzdb_query *query_out);
 
 #endif

@@ -36,8 +36,10 @@ void bzd_execution_read_clock(struct bzd_execution *execution) {
         bzd_execution_fail(execution, BLITZDB_CANCELED, NULL, "the query was canceled by its callback");
 }
 
-/** Checks the keys that the query lists, and makes room for their entries. Returns false if the query has
- * failed. */
+/**
+ * Checks the keys that the query lists, and allocates the array for their entries. Returns false if the query
+ * has failed.
+ */
 static bool prepare_listed(struct bzd_execution *execution) {
     const blitzdb_query *query = &execution->query;
     bool is_valid = query->key_count <= UINT32_MAX && bzd_size_is_valid(query->keys, query->key_count);

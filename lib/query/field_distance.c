@@ -5,9 +5,9 @@
 #include "base/prefetch.h"
 
 enum {
-    LEAD_BYTES = 8192, /* how far the prefetching runs ahead of the summing */
-    LEAD_MAX = 16,     /* the limit of that lead, in vectors */
-    ANCHOR_END = 32,   /* the offset at which a hash's reference to its pages ends, given a typical key */
+    LEAD_BYTES = 8192, /* how far prefetching runs ahead of the distance computation */
+    LEAD_MAX = 16,     /* the maximum of that distance, in vectors */
+    ANCHOR_END = 32,   /* with a typical key, where the reference to a hash's pages ends in its entry */
 };
 
 /** Sets the vector or point from which to measure. Returns an error text, or NULL on success. */
@@ -52,8 +52,8 @@ double bzd_field_distance_of(const struct bzd_field_distance *measure, struct bz
 }
 
 /**
- * Returns where the vector of a key probably is, without reading that memory. The vector is in the entry of a
- * struct, or in an item of a hash.
+ * Returns where the vector of a key probably is, without reading that memory. If the key holds a struct, the
+ * vector is in its entry. If it holds a hash, the vector is in an item of the hash.
  */
 static struct bzd_slice block_of(const struct bzd_field *field, const uint8_t *entry) {
     if (field->source.data == NULL)
@@ -71,8 +71,10 @@ static const uint8_t *vector_of(const struct bzd_field *field, const uint8_t *en
     return bzd_field_bytes(field, entry, now_ms).data;
 }
 
-/** Lists the entries of `keys`. After a full batch it also lists the next batch, which will probably be
- * measured too. */
+/**
+ * Lists the entries of `keys`. If all keys of the batch are selected, it also lists those of the next batch,
+ * which will probably be measured too.
+ */
 static unsigned list_entries(const struct bzd_key_batch *batch, uint64_t keys, const uint8_t *entries_out[]) {
     const unsigned end = keys == UINT64_MAX ? batch->filled : 0;
     unsigned count = 0;
@@ -83,8 +85,10 @@ static unsigned list_entries(const struct bzd_key_batch *batch, uint64_t keys, c
     return count;
 }
 
-/** Prefetches hashes. Reaching a hash takes two dependent loads, so they start one batch and half a batch
- * ahead of the key `at`. */
+/**
+ * Prefetches hashes. Reaching a hash takes two dependent loads, so the first load starts one batch ahead of
+ * the key `at`, and the second starts half a batch ahead.
+ */
 static inline __attribute__((always_inline)) void
 prefetch_hashes(const struct bzd_heap *heap, const uint8_t *const entries[], unsigned at, unsigned count) {
     if (at + BZD_KEY_BATCH_MAX < count) {
@@ -107,7 +111,7 @@ prefetch_vectors(const blitzdb_field *field, const struct bzd_slice blocks[], un
  * keep the memory busy. */
 static void measure_vectors(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
                             uint64_t keys, double distances_out[]) {
-    const struct bzd_field field = *measure->field; /* The compiler knows that no store changes this copy. */
+    const struct bzd_field field = *measure->field; /* A local copy need not be reloaded after stores. */
     const unsigned lead = field.is.size > LEAD_BYTES / LEAD_MAX ? 1 + LEAD_BYTES / field.is.size : LEAD_MAX;
     const uint8_t *entries[2 * BZD_KEY_BATCH_MAX];
     struct bzd_slice blocks[BZD_KEY_BATCH_MAX + LEAD_MAX];

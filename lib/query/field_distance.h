@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Measures how far the vector or point field of keys is from a given vector or point.
+ * @brief Measures the distance from a given vector or point to the value that each key has in a vector or
+ * point field.
  */
 #ifndef BZD_FIELD_DISTANCE_H
 #define BZD_FIELD_DISTANCE_H
@@ -14,7 +15,7 @@ struct bzd_field_distance {
     const struct bzd_field *field;
     struct bzd_origin origin;
     double point[2];
-    void *scratch; /**< room for one vector, to convert those of JSON documents */
+    void *scratch; /**< a buffer for converting one vector of a JSON document */
 };
 
 /** Validates `from` for the field, and creates the state. Returns NULL if the query has failed. */

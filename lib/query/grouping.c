@@ -160,7 +160,7 @@ static void add_numbers(const struct bzd_grouping *grouping, size_t index, struc
     if (grouping->group_key_count == 0 && format == BLITZDB_NUMBER_FLOATING &&
         (kind == BLITZDB_COLUMN_SUM || kind == BLITZDB_COLUMN_AVG)) {
         struct bzd_accumulator *accumulator = &grouping->groups->accumulators[index];
-        /* Each addition depends on the previous one, so a register is faster. */
+        /* Each addition depends on the previous one, so the sum is kept in a register instead of memory. */
         double sum = accumulator->sum;
         for (; keys != 0; accumulator->count++)
             sum += bzd_real_of_code(codes[bzd_key_batch_next(&keys)]);

@@ -12,8 +12,10 @@
 /** The state of one column in one group. */
 struct bzd_accumulator {
     uint64_t count; /**< the number of keys that have the field */
-    /** The code of the group's value, its minimum or its maximum. For a sum of integers it is the low
-     * half. */
+    /**
+     * The sort code (see datum.h) of the group's value, minimum or maximum. For a sum of integers, it holds
+     * the low 64 bits of the sum.
+     */
     uint64_t code;
     union {
         int64_t high;
@@ -44,8 +46,10 @@ struct bzd_grouping *bzd_grouping_create(struct bzd_execution *execution, const 
 
 /** Returns the field whose tree is the most useful to scan, or NULL if no column has a field. */
 const struct bzd_field *bzd_grouping_field(const struct bzd_grouping *grouping);
-/** Returns true if the aggregation will probably have to read the entries even with the codes of that
- * field. */
+/**
+ * Returns true if the aggregation will probably have to read the entries even if the scan supplies the sort
+ * codes of `field`.
+ */
 bool bzd_grouping_reads_entries(const struct bzd_grouping *grouping, const struct bzd_field *field);
 
 /** Adds keys to their groups. It is a ::bzd_key_batch_fn. */

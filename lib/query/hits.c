@@ -81,7 +81,10 @@ void bzd_hits_negate(struct bzd_hits *hits, size_t first, struct bzd_hit_scope a
     hits->top = first + to - end;
 }
 
-/** Returns the number of hits of a list that come before a document. It is fastest if they are few. */
+/**
+ * Returns the number of hits of a list that come before a document. It uses a galloping search, which is
+ * fastest if that number is small.
+ */
 static size_t count_before(const struct bzd_hit *list, size_t count, uint32_t document) {
     size_t before = 0, step = 1;
     for (; before + step <= count && list[before + step - 1].document < document; step *= 2)
@@ -118,8 +121,10 @@ void bzd_hits_push_all(struct bzd_hits *hits, struct bzd_hit_scope among) {
 
 /* ---- Terms ---- */
 
-/** Adds the postings of a run to the list at `first`, with their weighted frequencies as scores. It drops the
- * candidates that it has passed. Returns false if none is left. */
+/**
+ * Adds the postings of a run to the list at `first`, with their weighted frequencies as scores. It advances
+ * `among` past the candidates that it has handled. Returns false if it has passed the last candidate.
+ */
 static bool push_run(struct bzd_hits *hits, size_t first, struct bzd_posting_run run, uint64_t fields,
                      struct bzd_hit_scope *among) {
     enum { STRIDE = 8 };

@@ -2,8 +2,8 @@
  * @file
  * @brief Lists of scored documents, and the stack on which a text search combines them.
  *
- * A list is sorted by document number. Each operation leaves its result on top of the stack. The stack moves
- * when it grows, so lists are known by their positions.
+ * A list is sorted by document number. Each operation leaves its result on top of the stack. The stack is
+ * reallocated when it grows, so lists are identified by their positions and not by pointers.
  */
 #ifndef BZD_HITS_H
 #define BZD_HITS_H
@@ -21,7 +21,9 @@ struct bzd_hits {
     size_t top, capacity;
 };
 
-/** The documents that an operation considers: a range of numbers, or a list on the stack that is not empty.
+/**
+ * The *candidates*, which are the documents that an operation considers. They are either a range of document
+ * numbers or a non-empty list on the stack.
  */
 struct bzd_hit_scope {
     uint32_t from, to;
@@ -48,20 +50,25 @@ struct bzd_union {
     bool takes_maximum; /**< A document in several lists gets its highest score, and not their sum. */
 };
 
-/** Pushes the union of the operands from `begin` up to `end`. */
+/** Pushes the union of the operands in the range [begin, end). */
 void bzd_hits_unite(struct bzd_hits *hits, const struct bzd_union *of, size_t begin, size_t end,
                     struct bzd_hit_scope among);
-/** Replaces the two lists at `first` and `second` with the second one, whose documents the first one has too.
- * Their scores are added. */
+/**
+ * Replaces the two lists at `first` and `second` with their intersection, and adds up the scores of each
+ * document. The second list must be a subset of the first.
+ */
 void bzd_hits_narrow(struct bzd_hits *hits, size_t first, size_t second);
-/** Replaces the list at `first` with the candidates that it lacks. They must be a list too. */
+/**
+ * Replaces the list at `first` with the candidates that are not in that list. `among` must be a list, not a
+ * range.
+ */
 void bzd_hits_negate(struct bzd_hits *hits, size_t first, struct bzd_hit_scope among);
-/** Pushes those hits of a list outside the stack that are among the candidates. */
+/** Pushes the hits of `list` that are among the candidates. `list` must not be on the stack. */
 void bzd_hits_push_from(struct bzd_hits *hits, const struct bzd_hit *list, size_t count,
                         struct bzd_hit_scope among);
 /** Pushes every document of a range, with the score 0. */
 void bzd_hits_push_all(struct bzd_hits *hits, struct bzd_hit_scope among);
-/** Pushes the candidates that have a term, with the term's score. */
+/** Pushes the candidates that contain a term, with the term's score. */
 void bzd_hits_push_term(struct bzd_hits *hits, const struct bzd_term *term, struct bzd_hit_scope among);
 
 #endif

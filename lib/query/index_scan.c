@@ -29,7 +29,10 @@ static void fill(struct span *span, bool is_descending, struct bzd_pair *to, uns
     }
 }
 
-/** Leaves out the pairs of expired keys and fields, so that the codes of the others can be trusted. */
+/**
+ * Returns the subset of `keys` whose key and field have not expired. For that subset, the sort codes in the
+ * index can be used without reading the entries.
+ */
 static uint64_t select_live(const struct span *span, struct bzd_key_batch *batch, uint64_t keys) {
     uint64_t live = 0;
     if (batch->execution->view.due_count > BZD_VIEW_FILTERED_MAX)
@@ -178,8 +181,10 @@ uint64_t bzd_index_scan_count(const struct bzd_index_scan *scan) {
         return stored;
     if (due_count > scan->root->cost / 2)
         return BZD_UNKNOWN;
-    /* The due keys are tested twice: as they are stored, and as they are now. A plan that matches all keys or
-     * none skips the first test, in which an OPTIONAL could cache the words of expired fields. */
+    /* The plan's count includes the *due* keys, whose own expiry time or that of a field has passed. To
+     * correct the count, the due keys are tested twice: once ignoring expiry, and once at the current time. A
+     * plan that matches all keys or none skips the first test, because an OPTIONAL could cache the words of
+     * expired fields during that test. */
     uint64_t not_due = stored == 0 ? 0 : stored - due_count;
     if (stored != 0 && stored != scan->execution->key_count) {
         view->due_count = 0;
@@ -201,7 +206,9 @@ static __attribute__((noinline)) const struct bzd_plan *test_of(const struct bzd
     return test;
 }
 
-/** Returns true if many words begin like the median word, as URLs do. Their codes then give no useful order.
+/**
+ * Returns true if many values have the same first four bytes as the median value, as URLs do. Their sort
+ * codes then give no useful order.
  */
 static bool has_common_prefix(const struct bzd_pairs *tree) {
     const uint64_t count = bzd_pairs_count(tree);

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief The index scan. It walks the trees as the query plan says, and passes on each matching key once.
+ * @brief The index scan. It walks the trees of the index according to the query plan, and passes each
+ * matching key to a callback exactly once.
  */
 #ifndef BZD_INDEX_SCAN_H
 #define BZD_INDEX_SCAN_H
@@ -15,10 +16,12 @@ struct bzd_index_scan {
     bzd_key_batch_fn take;
     void *user;
     uint64_t examined;
-    /** If this is not 0, a text search may pass on only the keys that can be among this many with the best
-     * scores. */
+    /**
+     * If this is not 0, only this many keys with the best scores are needed, so a text search may skip keys
+     * that cannot be among them.
+     */
     uint64_t best_count;
-    uint64_t skipped; /**< the matches that were left out for that reason */
+    uint64_t skipped; /**< the number of matches that were skipped for that reason */
     const struct bzd_field *order;
     uint64_t examined_max; /**< If this is not 0, the scan gives up once it has examined more keys. */
     bool has_given_up;
@@ -31,7 +34,10 @@ struct bzd_index_scan {
 /** Returns the size of the next batch, or 0 if the query's `effort` is used up. */
 unsigned bzd_index_scan_next_count(const struct bzd_index_scan *scan, uint64_t left);
 
-/** Returns the number of matches if it follows from the plan and the expired keys, or else ::BZD_UNKNOWN. */
+/**
+ * Returns the number of matches if it can be computed from the plan's count and a check of the expired keys.
+ * Otherwise it returns ::BZD_UNKNOWN.
+ */
 uint64_t bzd_index_scan_count(const struct bzd_index_scan *scan);
 
 /** Scans in the cheapest order. If that means a full scan, it prefers the tree of `useful`, which may be
@@ -42,8 +48,10 @@ void bzd_index_scan(struct bzd_index_scan *scan, const struct bzd_field *useful)
  * keys faster than a scan followed by a sort. */
 bool bzd_index_scan_has_order(const struct bzd_index_scan *scan, const struct bzd_field *field,
                               uint64_t wanted);
-/** Scans in the order of a field's codes, and then scans the keys that lack the field. Returns false if it
- * has given up, because it has examined more keys than bzd_index_scan() would. */
+/**
+ * Scans in the order of a field's sort codes, and then scans the keys that lack the field. Returns false if
+ * it has given up, because it has examined more keys than bzd_index_scan() would.
+ */
 bool bzd_index_scan_in_order(struct bzd_index_scan *scan, const struct bzd_field *field, bool is_descending);
 
 #endif

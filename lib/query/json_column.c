@@ -2,7 +2,7 @@
 
 #include "json/text.h"
 
-/** Each block follows a word with its size, so that it can be copied when it grows. */
+/** Each block is preceded by a word with its size, so that the block can be copied when it grows. */
 static void *arena_realloc(void *execution, void *memory, size_t size) {
     uint64_t *block = bzd_execution_alloc(execution, size / sizeof *block + 2, sizeof *block);
     if (block == NULL)
@@ -32,7 +32,8 @@ bool bzd_json_column_init(struct bzd_execution *execution, struct bzd_field *fie
     if (arena == NULL || execution->status != BLITZDB_OK)
         return false;
     *arena = arena_of(execution);
-    /* A name that is no path matches nothing, like a hash field that no key has. */
+    /* A name that is not a JSON path gets the path `$[0:0]`, which matches nothing. It then behaves like a
+     * hash field that no key has. */
     field->is.source = field->is.name[0] == '$' ? NULL : "$[0:0]";
     if (bzd_field_set_path(field, arena, execution->query.error) == BLITZDB_INVALID)
         execution->status = BLITZDB_INVALID;

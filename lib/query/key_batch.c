@@ -28,7 +28,7 @@ void bzd_key_batch_load(struct bzd_key_batch *batch, uint64_t keys, bool with_fi
 
 static uint64_t read_hashes(const struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field,
                             struct bzd_slice *restrict bytes_out) {
-    const struct bzd_field copy = *field; /* The compiler knows that no store changes this copy. */
+    const struct bzd_field copy = *field; /* A local copy need not be reloaded after stores. */
     for (uint64_t left = keys; left != 0;) {
         unsigned i = bzd_key_batch_next(&left);
         bzd_key_batch_prefetch(batch, i + BZD_KEY_BATCH_MAX, sizeof(bzd_ref));

@@ -2,8 +2,9 @@
  * @file
  * @brief A batch of up to 64 keys that go through a query together, so that their cache misses overlap.
  *
- * A subset of a batch is a bit mask. An entry is read only when the codes in the index do not have the needed
- * information.
+ * A subset of a batch is a bit mask. For each key the batch has a *pair* from the index (index/pairs.h),
+ * which consists of a sort code and the address of the key's entry. An entry is read only when the code does
+ * not have the needed information.
  */
 #ifndef BZD_KEY_BATCH_H
 #define BZD_KEY_BATCH_H
@@ -15,7 +16,7 @@ enum { BZD_KEY_BATCH_MAX = 64 };
 
 struct bzd_key_batch {
     struct bzd_execution *execution;
-    /** a field that every key has, with its code in the key's pair; or NULL */
+    /** The field whose sort codes are in `pairs`, or NULL. Every key of the batch has that field. */
     const struct bzd_field *coded;
     uint64_t loaded;
     uint64_t started; /**< the keys that were already prefetched with the previous batch */
@@ -39,8 +40,11 @@ static inline uint64_t bzd_key_batch_first(unsigned count) {
     return UINT64_MAX >> (BZD_KEY_BATCH_MAX - count);
 }
 
-/** Prefetches a typical key and `bytes` of its value, if the pair `index` exists. The function must be
- * inlined, or the compiler removes it as having no effect. */
+/**
+ * Prefetches the entry of the pair at `index`, if that pair exists. It covers a key of typical size and the
+ * first `bytes` bytes of the value. The function must be inlined, or the compiler removes it as having no
+ * effect.
+ */
 static inline __attribute__((always_inline)) void bzd_key_batch_prefetch(const struct bzd_key_batch *batch,
                                                                          unsigned index, size_t bytes) {
     enum { NAME_BYTES = 22 };
@@ -54,8 +58,8 @@ static inline __attribute__((always_inline)) void bzd_key_batch_prefetch(const s
  * fields. */
 void bzd_key_batch_load(struct bzd_key_batch *batch, uint64_t keys, bool with_fields);
 
-/* These two functions read a field of `keys`, and return the keys that have the field. They read the first
- * value of a JSON document. */
+/* These two functions read a field of `keys`, and return the keys that have the field. If a JSON document has
+ * several values for the field, they read the first. */
 uint64_t bzd_key_batch_bytes(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field,
                              struct bzd_slice bytes_out[]);
 uint64_t bzd_key_batch_numbers(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field,

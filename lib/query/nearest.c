@@ -4,7 +4,7 @@
 #include "vector/ivf_probe.h"
 
 enum {
-    EXACT_KEYS = 1024,   /**< up to this many keys are always measured exactly */
+    EXACT_KEYS = 1024,   /**< with up to this many keys, the search is always exact */
     BREADTH_MIN = 16,    /**< an approximate search keeps at least this many neighbours */
     BLOCKS_PER_STEP = 4, /**< scanning this many blocks counts as examining one key */
     SHORT_BATCH = 16,
@@ -36,7 +36,7 @@ static bool take_nearest(void *user, struct bzd_key_batch *batch, uint64_t keys)
     return true;
 }
 
-/** Counts work against the query's `effort` and its time. Returns false if the query has failed. */
+/** Counts work against the query's `effort` and its time limit. Returns false if the query has failed. */
 static bool examine(struct bzd_index_scan *scan, uint64_t count) {
     const uint64_t effort = scan->execution->query.effort;
     scan->examined += count;
@@ -46,7 +46,10 @@ static bool examine(struct bzd_index_scan *scan, uint64_t count) {
     return bzd_execution_step(scan->execution, count);
 }
 
-/** Measures those of the first `count` candidates that are live and match. Returns their number. */
+/**
+ * Checks the first `count` candidates, and computes the distances of those that have not expired and match
+ * the filter. Returns their number.
+ */
 static unsigned check_taken(struct nearest *nearest, unsigned count) {
     struct bzd_key_batch batch;
     batch.execution = nearest->scan.execution;
@@ -79,8 +82,8 @@ static bool probe_cells(struct nearest *nearest) {
                 count++;
             if (count == 0)
                 break;
-            /* Short batches waste the fewest measurements, and long ones suit a filter that rejects most
-             * keys. */
+            /* Short batches compute the fewest unneeded distances, but long batches are faster if the filter
+             * rejects most keys. */
             most = check_taken(nearest, count) * 4 < count ? BZD_KEY_BATCH_MAX : SHORT_BATCH;
         }
     }
@@ -98,8 +101,11 @@ static void check_irregular(struct nearest *nearest) {
     }
 }
 
-/** Starts an approximate search, or returns NULL if the exact search is required or is about as fast. With a
- * filter, the cells yield more candidates the fewer keys match, so the two costs meet at a square root. */
+/**
+ * Starts an approximate search, or returns NULL if the exact search is required or is about as fast. If a
+ * filter matches m of n keys, the exact search computes m distances, and the approximate search checks about
+ * k * n / m candidates to find k. The approximate search is therefore used only if m^2 exceeds 4 * k * n.
+ */
 static struct bzd_ivf_probe *begin_probe(const struct nearest *nearest) {
     struct bzd_execution *execution = nearest->scan.execution;
     const blitzdb_query *query = &execution->query;

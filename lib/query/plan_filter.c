@@ -21,7 +21,7 @@ static bool test_value(void *user, struct bzd_slice bytes) {
     return !state->has_passed && bzd_execution_step(state->execution, 1);
 }
 
-/** Looks up each word or number of a value in the table of an OR. */
+/** Looks up each word or number of a value in the hash table of an OR's values. */
 static bool find_in_values(void *user, struct bzd_slice bytes) {
     struct value_test *state = user;
     const struct bzd_field *field = state->test->values_field;
@@ -37,7 +37,10 @@ static bool find_in_values(void *user, struct bzd_slice bytes) {
     return !state->has_passed && bzd_execution_step(state->execution, 1);
 }
 
-/** Returns those of `keys` in which some value of a field passes a predicate, or is in the table of an OR. */
+/**
+ * Returns those of `keys` in which some value of a field passes a predicate, or is in the hash table of an
+ * OR's values.
+ */
 static uint64_t select_by_values(const struct bzd_plan *test, const struct bzd_field *field,
                                  struct bzd_key_batch *batch, uint64_t keys) {
     uint64_t passed = 0;

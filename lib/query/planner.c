@@ -23,8 +23,9 @@ static void pass_none(struct bzd_plan *test) {
 }
 
 /**
- * Returns true if all candidates for a long word contain that word. That is known if all candidates have the
- * same word and the first one matches.
+ * Returns true if all candidates of an EQUAL predicate are known to match, although the word is too long to
+ * be identified by its code. That is the case if only one word in the index has this code, and the first
+ * candidate matches.
  */
 static bool all_have_word(const struct bzd_execution *execution, const struct bzd_plan *test) {
     if (test->cost == 0 || test->field->is.kind != BLITZDB_FIELD_WORD ||
@@ -166,8 +167,10 @@ static void plan_test(struct bzd_execution *execution, struct bzd_plan *test) {
         locate(execution, test);
 }
 
-/** Merges a predicate on a number into an earlier predicate of the AND on the same field. Returns false if
- * there is none. */
+/**
+ * Merges a predicate on a number into an earlier predicate of the AND on the same field. Returns false if
+ * there is no such predicate.
+ */
 static bool narrow(const struct bzd_execution *execution, struct bzd_plan *all, const struct bzd_plan *part) {
     if (part->field == NULL || part->field->is.kind != BLITZDB_FIELD_NUMBER ||
         bzd_field_has_several(part->field))
@@ -223,7 +226,8 @@ static void combine(const struct bzd_execution *execution, struct bzd_plan *whol
         whole->has_text |= whole->parts[i].has_text;
         whole->has_score |= whole->parts[i].has_score && whole->filter->test != BLITZDB_TEST_NOT;
     }
-    /* OPTIONAL and WEIGHT also score other conditions. That needs the document numbers of a text index. */
+    /* OPTIONAL and WEIGHT also give scores to conditions that are not on text. Scoring needs document
+     * numbers, which only an index with text fields has. */
     if (whole->filter->test >= BLITZDB_TEST_OPTIONAL && whole->part_count > 0 &&
         execution->view.text.fields != 0)
         whole->has_text = whole->has_score = true;
@@ -260,8 +264,10 @@ static bool is_same_datum(const blitzdb_datum *a, const blitzdb_datum *b) {
                                                bzd_slice_equal(bzd_datum_bytes(a), bzd_datum_bytes(b))));
 }
 
-/** Finds the parts of an OR, from `first` on, that make the same test on different fields of the inverted
- * index. They become one term. Returns those fields, a bit each. */
+/**
+ * Finds the parts of an OR, from `first` on, that apply the same test to different fields of the inverted
+ * index. These parts become one term. Returns their fields as a bit mask.
+ */
 static uint64_t find_text_fields(const struct bzd_execution *execution, const blitzdb_filter *first,
                                  const blitzdb_filter *end) {
     uint64_t fields = 0;
@@ -288,7 +294,7 @@ static bool add_to_values(struct bzd_execution *execution, struct bzd_plan *any,
     uint64_t at = hash;
     struct bzd_lookup_slot *slot = bzd_lookup_table_next(&any->values, hash, &at);
     const struct bzd_plan *other = slot->item;
-    if (other != NULL) /* A duplicate needs no slot, and another value with the same hash gets none. */
+    if (other != NULL) /* Handles a duplicate value or a hash collision. */
         return other->low == part->low &&
                (part->words == NULL || bzd_slice_equal(other->words->operand, part->words->operand));
     *slot = (struct bzd_lookup_slot){hash, part};
@@ -307,8 +313,9 @@ static void plan_values(struct bzd_execution *execution, struct bzd_plan *any) {
 }
 
 /**
- * Returns the part of an AND at `*index`. A long run of negations becomes one negation of a list, which gets
- * a table of values, and `*index` moves to the last of them.
+ * Returns the part of an AND at `*index`. If many consecutive parts from there on are negations, they are
+ * merged into one NOT of an OR, which can use a hash table of values. `*index` is then advanced to the last
+ * merged part.
  */
 static const blitzdb_filter *merge_negations(struct bzd_execution *execution, const blitzdb_filter *all,
                                              size_t *index) {

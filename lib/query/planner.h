@@ -26,37 +26,42 @@ struct bzd_plan {
     bool repeats;   /**< a key may be a candidate more than once */
     bool has_text;  /**< this plan or one of its parts uses the inverted index */
     bool is_listed; /**< this is the root, and its candidates are the keys that the query lists */
-    bool has_score; /**< such a part is not negated */
+    bool has_score; /**< it uses the inverted index outside of any NOT */
     /* These members describe a predicate. */
     bool is_exact;     /**< every candidate matches */
     bool is_in_values; /**< the predicate is found through the `values` of its parent */
     const struct bzd_field *field;
     const struct bzd_field_distance *measure;
     double radius;
-    struct bzd_circle_cover *cover; /**< the candidates of a circle, which replace `first`; or NULL */
-    uint64_t low, high;             /**< the range of codes that a matching key can have */
+    struct bzd_circle_cover *cover; /**< the candidates of a circle, used instead of `first`; or NULL */
+    uint64_t low, high;             /**< the range of sort codes that a matching key can have */
     struct bzd_pair_run first;      /**< the run of pairs that begins with the first candidate */
     struct bzd_word_test *words;    /**< set for a predicate on words */
     struct bzd_term *terms;         /**< set for a predicate on the inverted index */
-    uint64_t text_fields;           /**< the fields of such a predicate, a bit each */
+    uint64_t text_fields;           /**< the fields of such a predicate, as a bit mask */
     /* These members describe the operators. */
     float weight;
     struct bzd_plan *parts;
     size_t part_count;
     const struct bzd_plan *cheapest;
-    /** The parts of a long OR that compare `values_field` with one value each, by bzd_plan_hash_code(). */
+    /**
+     * A hash table of the parts of a long OR that compare `values_field` with a single value. Its keys are
+     * computed by bzd_plan_hash_code().
+     */
     struct bzd_lookup_table values;
     const struct bzd_field *values_field;
     /* A text search changes these members. */
-    uint64_t seeks;        /**< how often a form of the terms was looked up */
+    uint64_t seeks;        /**< the number of dictionary lookups so far for the words of `terms` */
     struct bzd_hit *cache; /**< all matches of the plan, or NULL */
     size_t cache_count;
 };
 
 struct bzd_index_scan;
 
-/** The functions of text_search.h that stand in for bzd_plan_select() and bzd_index_scan() if a plan has
- * text. */
+/**
+ * The functions of text_search.h that replace bzd_plan_select() and bzd_index_scan() if a plan uses the
+ * inverted index.
+ */
 struct bzd_text_hooks {
     uint64_t (*select)(const struct bzd_plan *plan, struct bzd_key_batch *batch, uint64_t keys);
     void (*scan)(struct bzd_index_scan *scan);
@@ -71,7 +76,7 @@ static inline uint64_t bzd_plan_hash_code(uint64_t code) {
     return bzd_lookup_table_mix(code) | BZD_CODE_SIGN;
 }
 
-/** Returns true if every key that has this field has exactly one pair for it. */
+/** Returns true if every key that has this field has exactly one pair in the field's tree. */
 static inline bool bzd_has_one_pair(const struct bzd_view *view, const struct bzd_field *field) {
     return field->is_sorted && (view->list_fields >> (field - view->fields) & 1) == 0 &&
            !bzd_field_has_several(field);
@@ -85,7 +90,10 @@ const struct bzd_plan *bzd_plan_create(struct bzd_execution *execution);
 
 /** Returns those of `keys` that match the plan. */
 uint64_t bzd_plan_select(const struct bzd_plan *plan, struct bzd_key_batch *batch, uint64_t keys);
-/** Does the same by reading the entries, for a plan without text or for a single predicate on text. */
+/**
+ * Works like bzd_plan_select(), but always reads the entries. The plan must either not use the inverted
+ * index, or be a single predicate.
+ */
 uint64_t bzd_plan_select_by_entries(const struct bzd_plan *plan, struct bzd_key_batch *batch, uint64_t keys);
 /** Returns those candidates of `test` that match it, and that match the other parts of every AND up to
  * `root`. */

@@ -111,7 +111,7 @@ bool bzd_result_emit(struct bzd_result *result, const void *subject) {
 }
 
 bool bzd_result_emit_keys(struct bzd_result *result, struct bzd_key_batch *batch, uint64_t keys) {
-    enum { AHEAD = 40 }; /* Each key prefetches the key this far ahead, which may be in the next batch. */
+    enum { AHEAD = 40 }; /* the prefetch distance in keys, which may reach into the next batch */
     blitzdb_row row = {0};
     bzd_key_batch_load(batch, keys & ~(keys << AHEAD), false);
     batch->started = keys >> (BZD_KEY_BATCH_MAX - AHEAD);

@@ -14,7 +14,7 @@ struct bzd_result {
     blitzdb_row_fn fn;
     void *user;
     struct bzd_columns columns;
-    const struct bzd_grouping *grouping; /**< if NULL, the subject of a row is an entry, otherwise a group */
+    const struct bzd_grouping *grouping; /**< if NULL, rows are made from entries, otherwise from groups */
     struct bzd_top_n kept;
     uint64_t emitted; /**< the number of rows so far, including those skipped by the offset */
     uint64_t end;     /**< offset plus limit: the number of rows after which the query ends */
@@ -26,8 +26,9 @@ struct bzd_result {
 bool bzd_result_init(struct bzd_result *result, struct bzd_execution *execution, blitzdb_row_fn fn,
                      void *user);
 
-/* These three functions pass a row to the callback, buffer a row, and emit the buffered rows in order. They
- * return false if no more rows are wanted, or if the query has failed. */
+/* bzd_result_emit() passes a row to the callback, bzd_result_keep() buffers a row, and bzd_result_emit_kept()
+ * emits the buffered rows in sorted order. All three return false if no more rows are wanted, or if the query
+ * has failed. */
 bool bzd_result_emit(struct bzd_result *result, const void *subject);
 bool bzd_result_keep(struct bzd_result *result, const void *subject);
 bool bzd_result_emit_kept(struct bzd_result *result);

@@ -64,7 +64,9 @@ bool bzd_tags_take(void *user, struct bzd_key_batch *batch, uint64_t keys) {
     return tags->execution->status == BLITZDB_OK;
 }
 
-/** Returns true if a word with this code was added. Two codes may have one hash, so the code is compared too.
+/**
+ * Returns true if a word with this code was added. Two codes may have the same hash, so the code is compared
+ * too.
  */
 static bool has_code(const struct bzd_tags *tags, uint64_t code) {
     const blitzdb_datum *tag =

@@ -6,7 +6,7 @@
 enum {
     RANGE_POSTINGS = 2048, /* the expected number of candidates in a range of documents */
     SEEK_POSTINGS = 64,    /* Finding a word costs about as much as reading this many postings. */
-    LOOKUP_POSTINGS = 8,   /* An AND prefers this many postings to one candidate from another tree. */
+    LOOKUP_POSTINGS = 8,   /* One candidate from a field's tree costs as much as this many postings. */
     FORMS_MANY = 8,        /* The matches of a term with more forms may be cached. */
     BEST_MAX = 4096,       /* If a query wants at most this many rows, low scores are dropped early. */
 };
@@ -14,7 +14,8 @@ enum {
 struct text_search {
     struct bzd_text_hooks hooks;
     struct bzd_hits hits;
-    /* The batch that is being passed on, or NULL. The code of each pair has the bits of that key's score. */
+    /* The batch that the scan's callback is receiving, or NULL. The `code` of each pair holds that key's
+     * score, as the bits of a double. */
     const struct bzd_key_batch *scored;
     unsigned scored_at; /* the key of that batch whose score was read last */
     bool has_best;
@@ -99,7 +100,10 @@ static bool push_keys(void *hits, struct bzd_key_batch *batch, uint64_t keys) {
     return batch->execution->status == BLITZDB_OK;
 }
 
-/** Pushes the candidates that match a plan, from a list of all its matches that the first call computes. */
+/**
+ * Pushes the candidates that match a plan. The first call computes and caches all matches of the plan, and
+ * each call filters that list.
+ */
 static __attribute__((noinline)) void push_cached(struct bzd_hits *hits, struct bzd_plan *plan,
                                                   struct bzd_hit_scope among) {
     if (plan->cache == NULL) {
@@ -110,7 +114,7 @@ static __attribute__((noinline)) void push_cached(struct bzd_hits *hits, struct 
             push_terms(hits, plan, everything(hits));
         else
             bzd_index_scan(&scan, NULL);
-        /* Each scan is limited by the effort, and this limits their sum. */
+        /* `effort` limits each scan separately, so the work is also charged here to limit the total. */
         bzd_execution_spend(hits->execution, scan.examined * BZD_POSTINGS_PER_KEY);
         const size_t first = plan->has_text ? base : push_sorted(hits, base), count = hits->top - first;
         hits->top = base;
@@ -135,7 +139,7 @@ static void require(struct bzd_hits *hits, size_t first, const struct bzd_plan *
     bzd_hits_narrow(hits, first, second);
 }
 
-/** Scores the hits from the position `first` on if they have matched a condition without text. */
+/** Gives the score 1 to the hits from the position `first` on, if `plan` is a condition without text. */
 static void score_condition(struct bzd_hits *hits, size_t first, const struct bzd_plan *plan) {
     for (size_t i = first; !plan->has_text && i < hits->top; i++)
         hits->all[i].score = 1;
@@ -168,7 +172,7 @@ static void push_part(struct bzd_hits *hits, const void *parts, size_t index, st
     const struct bzd_plan *part = (const struct bzd_plan *)parts + index;
     const size_t first = hits->top;
     evaluate(hits, part, among);
-    if (index > 0 && part->parent->filter->test == BLITZDB_TEST_OPTIONAL) /* Its part 0 matches every key. */
+    if (index > 0 && part->parent->filter->test == BLITZDB_TEST_OPTIONAL) /* Part 0 matches every key. */
         score_condition(hits, first, part);
 }
 
@@ -189,7 +193,8 @@ static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct 
     if (plan->cost == 0 || !bzd_execution_step(hits->execution, 1))
         return;
     if (plan->terms != NULL) {
-        /* A term with many forms is cached once finding them again and again has cost as much. */
+        /* A term with many forms (see text_term.h) is cached once the repeated lookups of its forms have cost
+         * as much as reading all of its postings. */
         state->seeks += plan->terms->form_count;
         if (plan->terms->form_count > FORMS_MANY && plan->seeks > plan->cost / SEEK_POSTINGS)
             push_cached(hits, state, among);
@@ -204,7 +209,7 @@ static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct 
     } else if (among.count == 0) {
         push_cached(hits, state, among);
     } else {
-        /* This copies the candidates, because they are the complement of an empty list. */
+        /* Negating an empty list pushes a copy of the candidates. */
         bzd_hits_negate(hits, first, among);
         if (plan->field != NULL || plan->part_count > 0)
             keep_by_entries(hits, first, plan);
@@ -230,7 +235,10 @@ static uint64_t select_keys(const struct bzd_plan *plan, struct bzd_key_batch *b
     return passed;
 }
 
-/** Pushes the live matches of the next range of documents, and advances `*from`. Returns false at the end. */
+/**
+ * Pushes the unexpired matches of the next range of documents, and advances `*from`. Returns false at the
+ * end.
+ */
 static bool push_next_range(struct bzd_hits *hits, const struct bzd_plan *root, uint32_t *from) {
     const struct bzd_view *view = &hits->execution->view;
     const struct bzd_documents *documents = &view->text.documents;
@@ -251,8 +259,10 @@ static bool push_next_range(struct bzd_hits *hits, const struct bzd_plan *root, 
     return hits->execution->status == BLITZDB_OK;
 }
 
-/** Keeps the hits from the position `first` on that can still be among the best `count`. `best` is a min-heap
- * of the best scores so far, which begins as zeros. */
+/**
+ * Keeps the hits from the position `first` on that can still be among the best `count`. `best` is a min-heap
+ * of the best scores so far, which is initially all zeros.
+ */
 static void keep_best(struct bzd_hits *hits, size_t first, float *best, size_t count) {
     size_t kept = first;
     for (size_t i = first; i < hits->top; i++) {
@@ -301,7 +311,8 @@ static void scan_matches(struct bzd_index_scan *scan) {
     struct text_search *search = (struct text_search *)scan->execution->text;
     struct bzd_hits *hits = &search->hits;
     const uint32_t scorer = scan->execution->query.scorer;
-    /* Two scorers map different raw scores to equal results, so a lower raw score may still tie. */
+    /* These two scorers can map different raw scores to the same result. A hit with a lower raw score could
+     * then still tie, so nothing is pruned for them. */
     const bool prunes = scan->best_count - 1 < BEST_MAX && scorer != BLITZDB_SCORER_BM25_TANH &&
                         scorer != BLITZDB_SCORER_CONSTANT;
     float *best =
@@ -310,7 +321,7 @@ static void scan_matches(struct bzd_index_scan *scan) {
     uint32_t from = 0;
     for (size_t first = base; push_next_range(hits, scan->root, &from); first = hits->top) {
         const size_t end = hits->top;
-        if (best != NULL) { /* The few hits that remain wait, because later ranges may have better ones. */
+        if (best != NULL) { /* The remaining hits are held back, because later ranges may have better ones. */
             keep_best(hits, first, best, (size_t)scan->best_count);
             scan->skipped += end - hits->top;
             if (hits->top - base < RANGE_POSTINGS && from < everything(hits).to)
@@ -371,7 +382,7 @@ double bzd_text_search_score(struct bzd_execution *execution, const uint8_t *ent
     if (scorer == BLITZDB_SCORER_CONSTANT || search == NULL)
         return scorer == BLITZDB_SCORER_CONSTANT;
     const uint64_t effort = execution->query.effort, postings = execution->postings;
-    execution->query.effort = 0; /* A query must not fail for its effort once it has returned a row. */
+    execution->query.effort = 0; /* Exceeding `effort` must not fail a query that has returned a row. */
     double score = score_of(search, entry);
     if (scorer == BLITZDB_SCORER_BM25_NORM && score > 0)
         score /= best_score(search);

@@ -48,7 +48,8 @@ static void add_relatives(struct bzd_execution *execution, struct bzd_term *term
     const struct bzd_slice link = {room[0], bzd_stemmer_link(&text->stemmer, word, room[0])};
     const struct bzd_slice stem = {room[0] + 1, link.size - 2};
     size_t size = link.size;
-    /* A word that is its own stem has no link. But the stem of a stem can be shorter again. */
+    /* The dictionary has no stem link (text/stemmer.h) for a word that is its own stem, so the stem is added
+     * separately. That is correct only if stemming leaves the stem unchanged. */
     if (size > 0 && stem.size <= BZD_STEMMED_SIZE_MAX && !bzd_slice_equal(stem, word)) {
         size = bzd_stemmer_link(&text->stemmer, stem, room[1]);
         if (bzd_slice_equal(link, bzd_slice_of(room[1], size)))
@@ -99,7 +100,9 @@ static bool skip_prefix(const struct bzd_text_node *postings, struct bzd_posting
     return size > 0 && bzd_postings_seek(postings, bzd_slice_of(next, size), 0, run);
 }
 
-/** Adds the words of the dictionary that pass a test. A word that was cut can be judged only from its text.
+/**
+ * Adds the words of the dictionary that pass a test. A word that was truncated in the dictionary is added
+ * unless its prefix rules it out, and the document's text decides later.
  */
 static void add_matches(struct bzd_execution *execution, struct bzd_term *term, struct bzd_word_test *test,
                         uint64_t fields) {
@@ -122,7 +125,7 @@ static void add_matches(struct bzd_execution *execution, struct bzd_term *term, 
     }
 }
 
-/** Returns those of `fields` that have a ::blitzdb_field_flags. */
+/** Returns those of `fields` that have `flag`, which is one of ::blitzdb_field_flags. */
 static uint64_t fields_with(const struct bzd_execution *execution, uint64_t fields, uint32_t flag) {
     for (unsigned i = 0; i < execution->view.declared->field_count; i++)
         if ((execution->view.fields[i].is.flags & flag) == 0)
@@ -139,7 +142,10 @@ static void compute_idf(const struct bzd_execution *execution, struct bzd_term *
                             : bzd_log(1 + (all - some + 0.5) / (some + 0.5)));
 }
 
-/** Adds a term for each further word of a phrase to the first word's term, and returns the rarest. */
+/**
+ * Adds a term for each remaining word of a phrase to the list of terms. Returns the new head of the list,
+ * which is the rarest term.
+ */
 static struct bzd_term *add_phrase(struct bzd_execution *execution, struct bzd_term *rarest,
                                    const blitzdb_field *field, struct bzd_slice rest, uint64_t fields) {
     struct bzd_slice word;

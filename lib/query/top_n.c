@@ -32,7 +32,10 @@ static bool precedes(const struct bzd_top_n *top, const struct bzd_top_n_row *a,
     return bzd_slice_compare(entries[0].key, entries[1].key) < 0;
 }
 
-/** Sorts by merging. If the query fails meanwhile, the same rows remain in some order. */
+/**
+ * A merge sort. If the query fails during the sort, the array still holds the same rows, in an unspecified
+ * order.
+ */
 static void sort(const struct bzd_top_n *top, struct bzd_top_n_row **rows, size_t count) {
     const size_t half = count / 2;
     if (half == 0 || !bzd_execution_step(top->execution, 1))

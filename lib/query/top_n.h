@@ -23,8 +23,10 @@ struct bzd_top_n {
     const struct bzd_sort_key *sort_keys;
     size_t sort_key_count;
     uint64_t wanted; /**< n, which is not 0 */
-    /** The number of bytes after the `data` of each row that are the caller's. They start as zeros, and keep
-     * their contents when the row is reused. */
+    /**
+     * The number of extra bytes after the `data` of each row, for the caller's use. They are initially zero,
+     * and keep their contents when the row is reused.
+     */
     size_t extra_size;
     /**
      * The slots from `count` on hold reusable rows. Those from `capacity` on are scratch space for the merge.

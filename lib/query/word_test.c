@@ -3,7 +3,10 @@
 #include "query/datum.h"
 #include "text/word_match.h"
 
-/** Returns a word in the case in which the field compares it. A folded copy is valid until the next call. */
+/**
+ * Returns a case-folded copy of a word if the field ignores case, and otherwise the word itself. A folded
+ * copy is valid until the next call.
+ */
 static struct bzd_slice fold(struct bzd_execution *execution, struct bzd_word_test *test,
                              const blitzdb_field *field, struct bzd_slice word) {
     if (!bzd_words_are_folded(field) || word.size == 0)
@@ -21,7 +24,7 @@ static bool is_word(const blitzdb_datum *datum, bool may_be_open) {
     return datum->kind == BLITZDB_DATUM_BYTES && (datum->bytes.data != NULL || datum->bytes.size == 0);
 }
 
-/** Returns what is wrong with a filter on words, or NULL. */
+/** Returns an error message if a filter on words is invalid, or else NULL. */
 static const char *check(const blitzdb_filter *filter, blitzdb_datum *distance_out) {
     const bool is_range = filter->test == BLITZDB_TEST_RANGE;
     const bool has_upper = is_range || (filter->flags & BLITZDB_FILTER_SKIP_STOP_WORDS) != 0;
@@ -132,8 +135,9 @@ bool bzd_word_test_value(struct bzd_execution *execution, struct bzd_word_test *
     if (is_phrase && test->operand.size == 0)
         return value.size == 0 && (field->flags & BLITZDB_FIELD_INDEX_EMPTY) != 0;
     /*
-     * If a match that starts at a stop word fails, so do those that start later in the same run of stop
-     * words. They would be slow only if they skip words too, so only then is the run checked.
+     * If a phrase match that starts at a stop word fails, matches that start later in the same run of stop
+     * words fail too, and are skipped. Trying them would be slow only if they skip stop words, so this
+     * shortcut is used only if the failed match has skipped some.
      */
     bool is_in_failed_run = false;
     for (size_t at = 0; bzd_words_next(field, value, &at, &word) && bzd_execution_step(execution, 1);) {

@@ -10,10 +10,10 @@
 /** A validated predicate on a WORD or TEXT field. */
 struct bzd_word_test {
     const blitzdb_filter *filter;
-    struct bzd_slice operand; /**< the filter's `value`, case-folded if the field is */
+    struct bzd_slice operand; /**< the filter's `value`, case-folded if the field ignores case */
     unsigned distance;        /**< the edit distance of FUZZY */
-    size_t hopeless;          /**< what bzd_word_is_near() has said about the latest word */
-    uint8_t *folded;          /**< room for a case-folded word */
+    size_t hopeless;          /**< the `hopeless` output of bzd_word_is_near() for the latest word */
+    uint8_t *folded;          /**< a buffer for a case-folded word */
     size_t capacity;
 };
 
