@@ -183,7 +183,10 @@ struct attributes {
     double weight;
 };
 
-/** Reads one attribute. Those that only tune the search of Redis, or that have their default, are ignored. */
+/**
+ * Reads one attribute. Attributes that only tune Redis's own search algorithms are ignored, and so are
+ * `inorder` and `phonetic` if they are false.
+ */
 static void attribute(struct bzd_reader *reader, struct bzd_token name, struct bzd_token written,
                       struct attributes *attributes) {
     struct bzd_token value = bzd_reader_value(reader, written);
@@ -254,8 +257,10 @@ static void yield_distance(struct bzd_reader *reader, const blitzdb_field *field
     search->near = near;
 }
 
-/** Names the distance of the last filter. The first such distance is also that of the query, unless KNN
- * follows. */
+/**
+ * Gives a name to the distance of the filter on top of the stack. The first such distance also becomes the
+ * distance of the whole query, unless a KNN clause follows.
+ */
 static void name_range(struct bzd_reader *reader, const blitzdb_field *field, blitzdb_bytes centre,
                        struct bzd_token name) {
     const blitzdb_search before = *reader->search;

@@ -22,8 +22,10 @@ void bzd_operand_condition(struct bzd_reader *reader, const blitzdb_search_condi
 /** Reads `KNN 10 @field $vector]` and its attributes, and stores them in the result. */
 void bzd_operand_nearest(struct bzd_reader *reader);
 
-/** Reads `=>{$name: value; ...}` if it follows, and applies its weight to the filters from `first` on.
- * Returns the name that it gives to a distance, or an empty token. */
+/**
+ * Reads `=>{$name: value; ...}` if it follows, and applies its weight to the filters from `first` on. Returns
+ * the name that the attributes give to a distance, or an empty token.
+ */
 struct bzd_token bzd_operand_attributes(struct bzd_reader *reader, size_t first);
 
 #endif

@@ -41,7 +41,7 @@ static bool finds_word(struct bzd_reader *reader) {
 
 /* ---- Words ---- */
 
-/** Pushes a copy of a test for each of these fields. */
+/** Pushes an OR that has a copy of `filter` for each field in `fields`. */
 static void push_text(struct bzd_reader *reader, blitzdb_filter filter, uint64_t fields,
                       struct bzd_token text) {
     const blitzdb_index *index = reader->index;
@@ -138,7 +138,7 @@ static bool accept_other_word(struct bzd_reader *reader) {
     return bzd_reader_accept(&ahead, "|") && finds_word(&ahead) && bzd_reader_accept(reader, "|");
 }
 
-/** Reads the text to search for in these fields. */
+/** Reads the text to search for in `fields`. */
 static void text_in(struct bzd_reader *reader, uint64_t fields) {
     uint64_t outer = reader->fields;
     size_t first = reader->count;

@@ -18,7 +18,10 @@ struct bzd_query_source {
     blitzdb_error *error; /**< empty on entry; may be NULL */
 };
 
-/** Parses a text against a valid declaration. The result points into neither of them. */
+/**
+ * Parses a query text for a valid index declaration. The result does not point into the text or the
+ * declaration.
+ */
 blitzdb_status bzd_query_parse(const struct bzd_query_source *source, const blitzdb_index *index,
                                blitzdb_search **search_out);
 

@@ -17,7 +17,7 @@ static size_t offset_of(const struct bzd_reader *reader) {
     return (size_t)(reader->at - reader->begin);
 }
 
-/** Records the first failure. A short error omits the hint. */
+/** Records the first failure. The hint is omitted if the option ::BLITZDB_SEARCH_SHORT_ERRORS is set. */
 static void note_failure(struct bzd_reader *reader, blitzdb_status status, const char *message,
                          const char *hint) {
     const blitzdb_search_options *options = reader->options;

@@ -3,9 +3,9 @@
  * @brief The lexer and the state of the parser: the remaining text, and a stack of the filters that were
  * built so far.
  *
- * Each rule of the grammar pushes one filter, or none if it has read only stop words. After the first error
- * the reader is at the end of the text and pushes nothing, so only code that uses a pointer has to check for
- * failure.
+ * Each rule of the grammar pushes one filter, or none if it has read only stop words. After the first error,
+ * the reader moves to the end of the text and pushes nothing more. Code therefore has to check for failure
+ * only before it dereferences a returned pointer.
  */
 #ifndef BZD_QUERY_READER_H
 #define BZD_QUERY_READER_H
@@ -15,11 +15,13 @@
 #include "query_text/token.h"
 
 enum {
-    /** the bytes of the text, plus those of a parameter each time it is used */
+    /** The limit on the size of the text, plus the size of a parameter each time it is used. */
     BZD_QUERY_SIZE_MAX = 1 << 20,
-    /** the predicates, plus the fields, parameters and stop words that are named */
+    /**
+     * The limit on the number of predicates, plus the fields, parameters and stop words that the text names.
+     */
     BZD_QUERY_STEPS_MAX = 16384,
-    BZD_QUERY_DEPTH_MAX = 60, /**< the nesting of the filter, and of parentheses */
+    BZD_QUERY_DEPTH_MAX = 60, /**< the limit on the nesting of filters and of parentheses */
 };
 
 /** The state of bzd_query_parse(). */
@@ -33,7 +35,7 @@ struct bzd_reader {
     blitzdb_filter *stack;
     size_t count, capacity;
     size_t steps, size_bytes, depth; /**< these are checked against the limits */
-    uint64_t fields;                 /**< the fields in which words are searched, a bit for each */
+    uint64_t fields;                 /**< the fields in which words are searched, as a bit mask */
     blitzdb_status status;           /**< the status of the first failure */
 };
 
@@ -78,7 +80,7 @@ bool bzd_reader_expect(struct bzd_reader *reader, const char *sign);
 /** Returns true if the next byte belongs to a word. */
 bool bzd_reader_is_in_word(const struct bzd_reader *reader);
 
-/** Consumes a word and returns it with its escapes, or fails. */
+/** Consumes a word and returns it without removing its escapes. It fails if no word follows. */
 struct bzd_token bzd_reader_word(struct bzd_reader *reader);
 
 /** Consumes the text up to one of the bytes in `stops` or the end, and returns it without surrounding
@@ -120,7 +122,7 @@ uint32_t bzd_reader_affix_test(struct bzd_reader *reader, bool has_star_before, 
 
 void bzd_reader_push(struct bzd_reader *reader, blitzdb_filter filter);
 
-/** Pushes a copy of a test that compares this field with these bytes. */
+/** Pushes a copy of `filter` that compares `field` with `bytes`. */
 void bzd_reader_push_bytes(struct bzd_reader *reader, blitzdb_filter filter, const blitzdb_field *field,
                            struct bzd_token bytes);
 

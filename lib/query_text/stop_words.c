@@ -1,4 +1,4 @@
-/** The stop words of an index, which FT.CREATE keeps in the note of its declaration. */
+/** The stop words of an index, which FT.CREATE stores in the `note` of the index declaration. */
 #include "query_text/token.h"
 
 _Static_assert(sizeof(blitzdb_search_note) == 5 + BLITZDB_INDEX_FIELDS_MAX, "the note is stored as it is");

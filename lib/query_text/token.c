@@ -33,7 +33,7 @@ bool bzd_token_parse_real(struct bzd_token token, double *number_out) {
         return false;
     memcpy(copy, token.data, token.size);
     copy[token.size] = '\0';
-    /* The C locale is a constant of the C library, so naming it takes no memory and cannot fail. */
+    /* The C locale is a constant of the C library, so newlocale() allocates nothing and cannot fail. */
     locale_t locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
     errno = 0;
     const double number = strtod_l(copy, &end, locale);

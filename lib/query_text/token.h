@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Tokens, which are borrowed pieces of a query text. Case follows ASCII, and nothing depends on the
- * locale.
+ * @brief Tokens, which are borrowed pieces of a query text. Only ASCII letters are case-folded, and nothing
+ * depends on the locale.
  */
 #ifndef BZD_TOKEN_H
 #define BZD_TOKEN_H
@@ -10,7 +10,7 @@
 
 #include "base/bytes.h"
 
-/** Unlike the `data` of a slice, that of a token is never NULL. */
+/** A token is like a slice, except that its `data` is never NULL. */
 struct bzd_token {
     const char *data;
     size_t size;
