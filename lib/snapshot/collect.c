@@ -9,7 +9,7 @@ enum { BUCKETS_AT_ONCE = 32, BYTES_AT_ONCE = 128 * 1024, LOCKED_STRING_MAX = 4 *
 _Static_assert(2 * BLITZDB_SIZE_MAX + 2 * BZD_PART_BYTES <= BZD_SNAPSHOT_RECORD_MAX,
                "a part may end with the largest element");
 
-/** A large collection or string that waits to be written. */
+/** A read view of a large collection or string, which is written after the lock has been released. */
 struct frozen {
     struct frozen *next;
     struct bzd_value value;
@@ -131,7 +131,7 @@ static void add_frozen(struct walk *walk) {
     bzd_free(walk->edits.env, frozen);
 }
 
-/** Writes the saved sources of copies in the shard that the walk has just finished. */
+/** Writes the saved entries of copied keys (see copy_sources.h) for the shard that has just been scanned. */
 static void add_copy_sources(struct walk *walk) {
     struct bzd_copy_source *source = bzd_copy_sources_take(walk->sources, walk->shard);
     for (; source != NULL; source = bzd_copy_sources_release(walk->sources, walk->shard, source)) {
@@ -142,7 +142,10 @@ static void add_copy_sources(struct walk *walk) {
     }
 }
 
-/** Adds what belongs to no key: the attachments, and a keyspace map that does not fit into the header. */
+/**
+ * Adds the data that belongs to no key: the attachments, and a keyspace map that does not fit into the
+ * header.
+ */
 static void add_attachments(struct walk *walk, struct bzd_store *store) {
     uint8_t room[BZD_MAP_BYTES_MAX];
     bzd_rwlock_read_acquire(&store->shards->lock);
@@ -159,7 +162,7 @@ static void add_partition(struct walk *walk) {
     uint64_t cursor = 0;
     if (walk->partition->keyspace != 0 &&
         !atomic_load_explicit(&walk->partition->is_used, memory_order_relaxed))
-        return; /* Any key that the partition gets from now on is in the log. */
+        return; /* Any key that is added to the partition later is in the log. */
     do {
         cursor = add_buckets(walk, cursor);
         while (walk->waiting != NULL)

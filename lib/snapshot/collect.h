@@ -2,8 +2,8 @@
  * @file
  * @brief Turns every entry of the store into records of a snapshot, under short read locks.
  *
- * For a large collection or a very large string it takes a read view under the lock, and writes that without
- * the lock.
+ * For a large collection or a very large string it takes a read view under the lock, and writes the view
+ * after releasing the lock.
  */
 #ifndef BZD_COLLECT_H
 #define BZD_COLLECT_H
@@ -26,8 +26,8 @@ blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, struct bzd_store 
                            blitzdb_error *error);
 
 /**
- * Adds the parts of the large changes that a follower had partly received when the snapshot began. They come
- * last, because the snapshot's own parts may have the same numbers.
+ * Adds the PART records of the large changes that a follower had received only partly when the snapshot
+ * began. They are written last, because the snapshot's own PART records may use the same numbers.
  */
 blitzdb_status bzd_collect_parts(struct bzd_snapshot_writer *writer, const struct bzd_parts *parts,
                                  bzd_collect_pause_fn pause, void *user, blitzdb_error *error);

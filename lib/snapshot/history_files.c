@@ -15,7 +15,10 @@ static bool is_intact(const uint8_t *pair) {
     return bzd_load_u32(pair + PAIR_CHECKED_SIZE) == bzd_crc32c(0, pair, PAIR_CHECKED_SIZE);
 }
 
-/** Appends a pair after the last whole one, or else replaces the first pair and syncs. Returns an errno. */
+/**
+ * If `appends` is true, writes a pair after the last complete pair of the file. Otherwise it overwrites the
+ * first pair and syncs the file. Returns 0 or an errno.
+ */
 static int write_pair(const blitzdb_env *env, const char *path, const uint64_t numbers[2], bool appends) {
     uint8_t pair[PAIR_SIZE];
     bzd_put_u64(pair, numbers[0]);
@@ -95,7 +98,7 @@ blitzdb_status bzd_times_read(const char *dir, uint64_t serial, uint64_t count_m
     return status;
 }
 
-/** The files with a prefix whose numbers are below `end`. */
+/** Selects the files to remove: those whose name is `prefix` followed by a number below `end`. */
 struct removal {
     const blitzdb_env *env;
     const char *dir, *prefix;

@@ -3,9 +3,9 @@
  * @brief The two small files of point-in-time recovery: `HISTORY` and `times-...`.
  *
  * Both consist of *pairs* of 20 bytes: two 64-bit numbers and their CRC-32C. `HISTORY` has one pair, the
- * seconds and the bytes to keep. A times file has a pair of Unix time and log position for each time mark. It
- * is named by the serial number of the snapshot that was current, or 0 if there was none. So the presence of
- * `times-0000000000000000` also proves that the WAL began with an empty database.
+ * seconds and the bytes to keep. A times file has a pair of Unix time and log position for each time mark.
+ * The file's name contains the serial number of the snapshot that was current, or 0 if there was none. So the
+ * presence of `times-0000000000000000` also proves that the WAL began with an empty database.
  */
 #ifndef BZD_HISTORY_FILES_H
 #define BZD_HISTORY_FILES_H
@@ -19,7 +19,7 @@
 #define BZD_HISTORY_NAME "HISTORY"
 #define BZD_TIMES_NAME_PREFIX "times-"
 
-/** How much history is kept. A limit of 0 does not apply, and nothing is kept if both are 0. */
+/** How much history is kept. A limit of 0 is ignored, and nothing is kept if both are 0. */
 struct bzd_history_limits {
     uint64_t seconds, bytes;
 };
@@ -40,7 +40,10 @@ int bzd_times_append(const blitzdb_env *env, const char *dir, uint64_t serial, b
 blitzdb_status bzd_times_read(const char *dir, uint64_t serial, uint64_t count_max, struct bzd_buffer *marks,
                               blitzdb_error *error);
 
-/** Removes the times files and then the snapshots whose serial numbers are lower. Failures are harmless. */
+/**
+ * Removes the times files and then the snapshots whose serial numbers are below `serial`. Failures are
+ * harmless.
+ */
 void bzd_history_remove_before(const blitzdb_env *env, const char *dir, uint64_t serial);
 /** Removes all times files. Failures are harmless. */
 void bzd_times_remove_all(const blitzdb_env *env, const char *dir);

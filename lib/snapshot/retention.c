@@ -7,7 +7,7 @@
 #include "snapshot/snapshot_reader.h"
 
 enum {
-    MARK_INTERVAL_NS = 50 * 1000 * 1000, /* It is shorter than a round of maintenance, so none is skipped. */
+    MARK_INTERVAL_NS = 50 * 1000 * 1000, /* shorter than a maintenance round, so no round skips a mark */
     RETRY_MS = 10000,
 };
 
@@ -44,7 +44,8 @@ static void mark(struct bzd_retention *retention, enum urgency urgency) {
     if (!retention->records_times)
         return;
     bzd_mutex_acquire(&retention->mark_mutex);
-    /* The clock is read after the position, so that a mark never covers a later write. */
+    /* The clock is read after the position, so that no write before the mark's position is later than the
+     * mark's time. */
     const uint64_t position = bzd_log_position(retention->log);
     const blitzdb_history_point point = {env->now_ms(env->user), position};
     const uint64_t now_ns = env->monotonic_ns(env->user);
@@ -71,7 +72,9 @@ static int64_t first_mark_ms(const struct bzd_retention *retention, uint64_t ser
 
 /* ---- Pruning. The caller holds `prune_mutex`. ---- */
 
-/** A base, and what it takes to keep the history from this base on. */
+/**
+ * A base (see retention.h). `bytes` is the disk space that is needed to keep the history from this base on.
+ */
 struct base {
     uint64_t serial, log_start, bytes;
     int64_t since_ms;    /**< 0 if unknown */
@@ -91,7 +94,10 @@ static uint64_t size_of(const struct bzd_retention *retention, const char *prefi
     return size;
 }
 
-/** Steps back to the segment in which a position lies, and returns the size of the segments on the way. */
+/**
+ * Moves `first_segment` back to the segment that contains a position, and returns the total size of the
+ * segments that this adds.
+ */
 static uint64_t count_segments(const struct bzd_retention *retention, struct survey *survey,
                                uint64_t position) {
     uint64_t bytes = 0;
@@ -121,7 +127,7 @@ static blitzdb_status step_back(const struct bzd_retention *retention, struct su
         return status;
     if (serial == 0) {
         base->log_start = 0;
-    } else if (status == BLITZDB_OK) { /* An unreadable snapshot is kept, but needs no log of its own. */
+    } else if (status == BLITZDB_OK) { /* An unreadable snapshot is kept, but no extra log is kept for it. */
         base->log_start = reader.info.start_position;
         base->bytes += reader.file.size;
         bzd_snapshot_reader_close(&reader);
@@ -135,7 +141,7 @@ static blitzdb_status step_back(const struct bzd_retention *retention, struct su
     return status == BLITZDB_IO ? status : BLITZDB_OK;
 }
 
-/** Returns the time at which the age limit no longer needs a base. */
+/** Returns the time at which a base can be removed under the age limit, or INT64_MAX if it never can. */
 static int64_t expiry_ms(const struct bzd_retention *retention, const struct base *base) {
     const uint64_t seconds = retention->limits.seconds;
     if (seconds == 0 || base->replaced_ms == 0 || seconds > (uint64_t)(INT64_MAX - base->replaced_ms) / 1000)
@@ -143,7 +149,7 @@ static int64_t expiry_ms(const struct bzd_retention *retention, const struct bas
     return base->replaced_ms + (int64_t)seconds * 1000;
 }
 
-/** Moves `oldest` from the current base back to the oldest one within the limits and `bytes_max`. */
+/** Moves `oldest` from the current base back to the oldest base that is within the limits and `bytes_max`. */
 static blitzdb_status find_oldest(const struct bzd_retention *retention, uint64_t bytes_max,
                                   struct base *oldest) {
     const blitzdb_env *env = retention->log->env;
@@ -188,7 +194,7 @@ static void prune(struct bzd_retention *retention, uint64_t bytes_max, uint64_t 
     retention->prune_at_ms = expiry_ms(retention, &oldest);
 }
 
-/* ---- What the database asks for ---- */
+/* ---- Public functions ---- */
 
 static void enforce(struct bzd_retention *retention, struct bzd_history_limits limits) {
     retention->limits = limits;
@@ -208,7 +214,7 @@ blitzdb_status bzd_retention_set(struct bzd_retention *retention, struct bzd_his
     int failure = is_stored ? 0 : bzd_history_limits_write(retention->log->env, retention->dir, limits);
     if (failure == 0)
         enforce(retention, limits);
-    else /* A file that was only begun would mean that there is no limit. */
+    else /* A partly written file would be read as "no limit", so the old limits are written again. */
         (void)bzd_history_limits_write(retention->log->env, retention->dir, retention->limits);
     bzd_mutex_release(&retention->prune_mutex);
     return failure == 0 ? BLITZDB_OK : bzd_status_of_errno(failure);

@@ -3,8 +3,9 @@
  * @brief Decides when old snapshots and WAL segments are removed, and records time marks.
  *
  * History is kept by not removing files, so they keep their names and nothing is copied. A *base* is a
- * snapshot, or the empty database before the first one. Files go from the oldest base on, and a base goes
- * before its segments. So at every step of a crash, each remaining base still has all the log after it.
+ * snapshot, or the empty database before the first one. The oldest base is removed first, and a base is
+ * removed before its WAL segments. After a crash at any step, each remaining base therefore still has all of
+ * the log that follows it.
  *
  *     base      0 (empty)        snapshot 1         snapshot 2 (current)
  *     log       |------|------|--+---|------|------|-+----|---
@@ -31,32 +32,34 @@ struct bzd_retention {
     uint64_t marked_ns; /**< its monotonic time; guarded by `mark_mutex` */
     /* These fields are atomic. */
     _Atomic bool records_times;
-    _Atomic bool has_made_room; /**< History was dropped for a full disk, and the logger does not know yet. */
+    _Atomic bool has_made_room; /**< History was removed for a full disk, and that has not been logged yet. */
     _Atomic int64_t prune_at_ms; /**< the Unix time at which the oldest base is no longer needed */
     _Atomic int64_t since_ms;
     _Atomic uint64_t kept_bytes;
 };
 
-/** Initializes a zeroed structure, and lets the log make room on a full disk. */
+/**
+ * Initializes a zeroed structure, and registers the callback with which the log frees space on a full disk.
+ */
 blitzdb_status bzd_retention_init(struct bzd_retention *retention, struct bzd_log *log, const char *dir,
                                   const struct bzd_manifest *manifest);
 void bzd_retention_deinit(struct bzd_retention *retention);
 
-/** Puts the limits in force that recovery has found in the directory. */
+/** Applies the limits that recovery has found in the directory. */
 void bzd_retention_resume(struct bzd_retention *retention, struct bzd_history_limits limits);
-/** Stores new limits, puts them in force, and begins to record times. */
+/** Stores and applies new limits, and starts to record time marks. */
 blitzdb_status bzd_retention_set(struct bzd_retention *retention, struct bzd_history_limits limits);
 /**
- * Notes that the MANIFEST names a new snapshot, and removes what is no longer needed. `segment_limit` is as
- * for bzd_wal_remove_before().
+ * Notes that the MANIFEST names a new snapshot, and removes what is no longer needed. `segment_limit` is
+ * passed to bzd_wal_remove_before().
  */
 void bzd_retention_advance(struct bzd_retention *retention, const struct bzd_manifest *manifest,
                            uint64_t segment_limit);
-/** Writes a time mark and removes aged files, if either is due. */
+/** Writes a time mark and removes files that have exceeded the age limit, if either is due. */
 void bzd_retention_maintain(struct bzd_retention *retention);
 /** Writes a last time mark before the database is closed. */
 void bzd_retention_finish(struct bzd_retention *retention);
-/** Removes the oldest base because the disk is full. Returns false if that has freed nothing. */
+/** Removes the oldest base because the disk is full. Returns false if there is no old history to remove. */
 bool bzd_retention_make_room(void *retention);
 
 #endif
