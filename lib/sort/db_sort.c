@@ -12,7 +12,7 @@
 
 /** The copy of an element. */
 struct sort_item {
-    size_t offset; /**< The offset in `bytes`. A weight that is compared as bytes follows the element. */
+    size_t offset; /**< its offset in `bytes`; with ALPHA and BY, its weight follows it */
     uint32_t size;
     int32_t weight_size; /**< -1 if the item has no weight that is compared as bytes */
     double score;
@@ -24,7 +24,7 @@ struct sorter {
     blitzdb_element_fn see;
     void *user;
     blitzdb_outcome *outcome_out;
-    /* Each run changes the following fields in its own copy of this structure. */
+    /* The sort may run twice, so each run changes the following fields in its own copy of this structure. */
     bool is_alpha, is_descending, keeps_order;
     blitzdb_status status;
     struct bzd_buffer bytes; /**< the bytes of the items */
@@ -117,7 +117,7 @@ static int look_up(struct sorter *sorter, struct bzd_slice pattern, struct bzd_s
 
 /* -- Weights ----------------------------------------------------------------------------------------- */
 
-/** Gives the last item its weight. */
+/** Sets the weight of the last item. */
 static int weigh(void *user, const blitzdb_element *weight) {
     struct sorter *sorter = user;
     struct sort_item *item = &sorter->items[sorter->count - 1];
@@ -168,10 +168,13 @@ static int by_weight(const void *left, const void *right, void *user) {
     return a->offset != b->offset ? (a->offset < b->offset ? -1 : 1) : (a->size > 0) - (b->size > 0);
 }
 
-/** Moves the middle one of `count` items to its sorted position, after all smaller ones, and returns that. */
+/**
+ * Partitions `count` items around the middle item. That pivot is moved to its sorted position, after all
+ * smaller items, and the position is returned.
+ */
 static size_t partition_items(struct sorter *sorter, struct sort_item *items, size_t count) {
     const struct sort_item pivot = items[count / 2];
-    size_t position = 0; /* This place is free. */
+    size_t position = 0; /* This slot of the array is free. */
     items[count / 2] = items[0];
     for (size_t i = 1; i < count; i++) {
         if (by_weight(&items[i], &pivot, sorter) < 0) {
@@ -184,8 +187,9 @@ static size_t partition_items(struct sorter *sorter, struct sort_item *items, si
 }
 
 /**
- * Puts the right items at `count` positions from `first` on. Quickselect first excludes most other items from
- * the sort. Its rounds are limited, so that bad pivots cannot make it quadratic.
+ * Sorts just enough that the `count` positions from `first` on hold the same items as after a full sort.
+ * Quickselect first excludes most other items from the sort. Its rounds are limited, so that bad pivots
+ * cannot make it quadratic.
  */
 static void sort_range(struct sorter *sorter, size_t first, size_t count) {
     enum { ROUNDS_MAX = 24 };
@@ -226,14 +230,14 @@ static void choose_order_of_set(struct sorter *sorter, blitzdb *source, uint64_t
         sorter->keeps_order = !are_integers;
 }
 
-/** Copies and weighs the `count` elements of a range. */
+/** Copies the `count` elements of a range, and finds their weights. */
 static blitzdb_status gather(struct sorter *sorter, blitzdb *source, const blitzdb_range *range,
                              uint64_t count) {
     if (count == 0)
         return BLITZDB_OK;
     if (count <= SIZE_MAX / sizeof *sorter->items)
         sorter->items = bzd_alloc(sorter->bytes.env, (size_t)count * sizeof *sorter->items);
-    /* The reserved byte gives empty elements an address. */
+    /* Reserving one byte gives the buffer a valid address even if all elements are empty. */
     if (sorter->items == NULL || bzd_buffer_reserve(&sorter->bytes, 1) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     blitzdb_status status =
@@ -295,7 +299,10 @@ static blitzdb_status select_and_deliver(struct sorter *sorter, blitzdb *source,
     return status == BLITZDB_OK ? deliver(sorter, first, count, list) : status;
 }
 
-/** Sorts the read view `sources[0]` into `list`, or for the caller if `list` is NULL. It may run twice. */
+/**
+ * Sorts the read view `sources[0]`. It appends the results to `list`, or passes them to the caller's callback
+ * if `list` is NULL. It may run twice.
+ */
 static blitzdb_status sort_value(void *user, size_t source_count, blitzdb *const sources[], blitzdb *list) {
     struct sorter sorter = *(const struct sorter *)user;
     uint32_t type = BLITZDB_TYPE_NONE;
@@ -379,7 +386,10 @@ static blitzdb_status add_to_batch(blitzdb *db, const blitzdb_key *key, const bl
     return bzd_call_submit(&call, db);
 }
 
-/** Checks the options and fills in the defaults. Afterwards `by` is NULL unless weights are read with it. */
+/**
+ * Checks the options and fills in the defaults. Afterwards `by` is NULL unless it is a pattern from which
+ * weights are read.
+ */
 static blitzdb_status read_options(const blitzdb_sort_options *given, blitzdb_sort_options *options) {
     static const blitzdb_element itself = {.data = "#", .size = 1};
     if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *options))
