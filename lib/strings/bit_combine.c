@@ -47,7 +47,10 @@ BZD_WITH_AVX2 static void apply_with_avx2(uint32_t operation, uint8_t *to, const
     apply_any(operation, to, left, right, size);
 }
 
-/** Combines a multiple of COMBINE_STEP bytes. `to` may be one of the operands. ONE acts as OR here. */
+/**
+ * Combines a multiple of COMBINE_STEP bytes. `to` may be one of the operands. ::BLITZDB_BITMAP_ONE acts as OR
+ * here.
+ */
 static void apply(uint32_t operation, uint8_t *to, const uint8_t *left, const uint8_t *right, size_t size) {
     if (BZD_HAS_AVX2())
         apply_with_avx2(operation, to, left, right, size);
@@ -60,7 +63,10 @@ struct bit_chunk {
     uint8_t *result;
 };
 
-/** Returns the chunk of a source. If the source ends before the chunk does, it is padded in `buffer`. */
+/**
+ * Returns the chunk of a source. If the source ends before the chunk does, the bytes are copied to `buffer`
+ * and padded with zeros.
+ */
 static const uint8_t *read_chunk(const struct bit_chunk *chunk, struct bzd_slice source, uint8_t *buffer) {
     size_t left = source.size > chunk->offset ? source.size - chunk->offset : 0;
     if (left >= chunk->size)

@@ -19,7 +19,7 @@ BZD_WITH_POPCNT static uint64_t count_with_popcnt(const uint8_t *data, size_t si
 }
 
 #if BZD_SIMD_X86
-/** Returns the number of bits in each of 32 bytes, by looking up both halves of each byte in a table. */
+/** Returns the number of set bits in each of 32 bytes, by looking up both halves of each byte in a table. */
 BZD_WITH_AVX2 static inline __m256i count_each_byte(const uint8_t *data) {
     const __m256i table =
         _mm256_broadcastsi128_si256(_mm_setr_epi8(0, 1, 1, 2, 1, 2, 2, 3, 1, 2, 2, 3, 2, 3, 3, 4));

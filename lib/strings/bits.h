@@ -25,20 +25,29 @@ static inline bool bzd_bits_get(const uint8_t *data, uint64_t at) {
 /** Counts the bits that are set from `first` to `last`. */
 uint64_t bzd_bits_count(const uint8_t *data, uint64_t first, uint64_t last);
 
-/** Returns the first bit with this value from `first` to `last`, or `last` + 1 if there is none. */
+/**
+ * Returns the position of the first bit from `first` to `last` that equals `wanted`, or `last` + 1 if there
+ * is none.
+ */
 uint64_t bzd_bits_find(const uint8_t *data, uint64_t first, uint64_t last, bool wanted);
 
-/** Writes `size` bytes of a ::blitzdb_bitmap_operation. A shorter source is padded with zeros. */
+/**
+ * Applies a ::blitzdb_bitmap_operation to the sources, and writes `size` bytes of the result. A shorter
+ * source is padded with zeros.
+ */
 void bzd_bits_combine(uint8_t *result, size_t size, uint32_t operation, const struct bzd_slice *sources,
                       size_t count);
 
 /** Reads an integer. Bits after the end of the data are zeros. */
 int64_t bzd_bits_read(const uint8_t *data, size_t size, uint64_t at, struct bzd_bits_type type);
 
-/** Writes the low bits of an integer, which must lie within the data. */
+/** Writes the low `type.width` bits of an integer at bit `at`. All of these bits must be within the data. */
 void bzd_bits_write(uint8_t *data, uint64_t at, struct bzd_bits_type type, int64_t value);
 
-/** Adds within a type. Returns false if the sum does not fit and `overflow` is ::BLITZDB_BITFIELD_FAIL. */
+/**
+ * Adds two integers of a type, and wraps or saturates as `overflow` says. Returns false if the sum does not
+ * fit and `overflow` is ::BLITZDB_BITFIELD_FAIL.
+ */
 bool bzd_bits_add(struct bzd_bits_type type, int64_t value, int64_t addend, uint32_t overflow,
                   int64_t *sum_out);
 

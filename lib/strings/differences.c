@@ -33,7 +33,7 @@ blitzdb_status bzd_differences_stage(const struct bzd_buffer *patches, const bli
                                      struct bzd_txn_key *txn_key) {
     const struct bzd_patch *list = (const void *)patches->data;
     const size_t count = patches->size / sizeof *list;
-    /* The last patch goes first, so that the string grows only once. */
+    /* The last patch is staged first, so that the string grows only once. */
     for (size_t i = count; i-- > 0;) {
         blitzdb_status status = bzd_patch_stage(bzd_call_txn(inside), txn_key, list[i]);
         if (status != BLITZDB_OK)

@@ -8,7 +8,7 @@
 #include "collections/call.h"
 #include "write/patch.h"
 
-/** A range of its own takes more room in the log than this many unchanged bytes. */
+/** Up to this many unchanged bytes take less space in the log than starting a separate range would. */
 enum { BZD_DIFFERENCES_GAP = 4 };
 
 /** Returns the string of a transaction key, which is empty if the key is absent. */
@@ -35,8 +35,9 @@ blitzdb_status bzd_differences_find(struct bzd_buffer *patches, struct bzd_slice
                                     struct bzd_patch wanted, size_t gap);
 
 /**
- * Stages an array of patches from bzd_differences_find(), which is in ascending order. It is called from the
- * `run` function of a call. If a patch fails after another was staged, the transaction can no longer commit.
+ * Stages the patches from bzd_differences_find() in the transaction. The patches must be in ascending order.
+ * This function is called from the `run` function of a `struct bzd_call`. If a patch fails after another was
+ * staged, the transaction can no longer commit.
  */
 blitzdb_status bzd_differences_stage(const struct bzd_buffer *patches, const blitzdb *inside,
                                      struct bzd_txn_key *txn_key);

@@ -67,8 +67,9 @@ void bzd_hll_init(struct bzd_hll *hll, size_t sparse_size_max) {
 }
 
 /**
- * Skips runs, and stops before the last step that ends at or before register `limit`. So that register is not
- * in the run at the result, unless nothing was skipped.
+ * Skips runs quickly towards register `limit`, several in each step. It returns the position one step before
+ * the last step that it could take. Unless nothing was skipped, the result is therefore before the run that
+ * contains that register.
  */
 static struct bzd_hll_position skip_runs(const uint8_t *bytes, size_t size, struct bzd_hll_position place,
                                          unsigned limit) {
@@ -190,7 +191,9 @@ static void join_runs(struct bzd_hll *hll, size_t at) {
     }
 }
 
-/** Finds the run of a register, and advances `from` to the run before it, which a change does not move.
+/**
+ * Finds the run that contains a register. It also advances `from` to the preceding run, whose position stays
+ * valid when the register is changed.
  */
 static struct bzd_hll_position seek(const struct bzd_hll *hll, struct bzd_hll_position *from,
                                     unsigned index) {

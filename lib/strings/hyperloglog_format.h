@@ -39,10 +39,10 @@ struct bzd_hll_union {
     bool has_dense; /**< at least one of the inputs was dense */
 };
 
-/** Checks any bytes. Returns OK, NOT_A_HYPERLOGLOG or DAMAGED_VALUE. */
+/** Validates untrusted bytes as a HyperLogLog. Returns OK, NOT_A_HYPERLOGLOG or DAMAGED_VALUE. */
 blitzdb_status bzd_hll_check(const uint8_t *bytes, size_t size);
 
-/* These functions read bytes that have passed the check. */
+/* The following functions read bytes that bzd_hll_check() has accepted. */
 
 bool bzd_hll_is_sparse(const uint8_t *bytes);
 /** Returns the cached estimate, which is negative if it is stale. */
@@ -54,7 +54,7 @@ void bzd_hll_union_add(struct bzd_hll_union *all, const uint8_t *bytes);
 
 /** Makes an empty HyperLogLog. */
 void bzd_hll_init(struct bzd_hll *hll, size_t sparse_size_max);
-/** Does bzd_hll_check(), and borrows the bytes if they are valid. */
+/** Calls bzd_hll_check(), and borrows the bytes if they are valid. */
 blitzdb_status bzd_hll_decode(struct bzd_hll *hll, const uint8_t *bytes, size_t size);
 /** Adds an element. Returns true if that has changed a register. */
 bool bzd_hll_add(struct bzd_hll *hll, struct bzd_slice element);

@@ -37,7 +37,10 @@ BZD_WITH_AVX2 static void pack_with_avx2(const uint8_t *registers, uint8_t *pack
     }
 }
 
-/** Counts four values in each pass, and stops after the pass that has found the last register. */
+/**
+ * Builds a histogram of the register values. Each pass counts four values, and the passes stop once every
+ * register has been counted.
+ */
 BZD_WITH_AVX2 static void count_with_avx2(const uint8_t *registers, unsigned counts_out[64]) {
     enum { AT_ONCE = 4, PART = 128 * 32 }; /* A counter of one byte does not overflow within a part. */
     memset(counts_out, 0, 64 * sizeof *counts_out);
@@ -96,7 +99,7 @@ void bzd_hll_registers_pack(const uint8_t *registers, uint8_t *packed) {
     }
 }
 
-/** After this many terms neither series changes a double. */
+/** After this many terms, further terms of the series in sigma() and tau() no longer change a double. */
 enum { ESTIMATOR_TERMS = 32 };
 
 /** Returns the correction for the share of registers that are empty. */
@@ -121,7 +124,10 @@ static double tau(double share) {
     return sum / 3;
 }
 
-/** Counts the registers of each value. Four tables keep an increment from waiting for the one before it. */
+/**
+ * Counts the registers of each value. It uses four tables, so that consecutive increments of the same value
+ * do not wait for each other.
+ */
 static void count_values(const uint8_t *registers, unsigned counts_out[64]) {
 #if BZD_SIMD_X86
     if (BZD_HAS_AVX2()) {

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief The registers of a HyperLogLog, one in each byte: merged, packed into 6 bits, and turned into an
- * estimate.
+ * @brief Operations on the registers of a HyperLogLog, unpacked to one byte each: merging, packing them into
+ * 6 bits, and computing the estimate.
  *
  * Source: the improved raw estimator of O. Ertl, "New cardinality estimation algorithms for HyperLogLog
  * sketches" (2017).
@@ -11,10 +11,15 @@
 
 #include <blitzdb/hyperloglog.h>
 
-/** The low bits of an element's hash choose a register, which counts the zeros at the low end of the rest. */
+/**
+ * The low bits of an element's hash choose a register, which records the largest number of trailing zeros in
+ * the remaining bits, plus 1.
+ */
 enum { BZD_HLL_INDEX_BITS = 14, BZD_HLL_REST_BITS = 64 - BZD_HLL_INDEX_BITS };
 
-/** Raises each register to its value in the dense encoding. The four bytes before `packed` must be readable.
+/**
+ * Sets each register to the maximum of itself and the corresponding register in `packed`, which has the dense
+ * encoding. The four bytes before `packed` must be readable.
  */
 void bzd_hll_registers_merge(uint8_t *registers, const uint8_t *packed);
 

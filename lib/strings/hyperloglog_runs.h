@@ -26,7 +26,8 @@ bzd_hll_step_portably(const uint8_t *bytes, struct bzd_hll_position place) {
     const uint64_t ones = UINT64_C(0x0101010101010101), even = UINT64_C(0x00FF00FF00FF00FF);
     const uint64_t word = bzd_load_u64(bytes + place.at), has_value = word >> 7 & ones;
     const uint64_t is_long = word >> 6 & ones & ~has_value;
-    /* The step takes the runs of one byte up to the first long run of zeros, and then that run. */
+    /* One step skips the one-byte runs before the first two-byte run of zeros (XZERO), and then that run
+     * too. */
     const uint64_t lengths = ((word & (ones * 63 - has_value * 60)) + ones) & ((is_long & -is_long) - 1);
     const uint64_t pairs = (lengths & even) + (lengths >> 8 & even);
     place.index += (unsigned)(pairs * UINT64_C(0x0001000100010001) >> 48);
@@ -54,8 +55,8 @@ static inline __m128i bzd_hll_bytes_of_bits(unsigned bits) {
 
 /**
  * Finds the long runs, which have two bytes (XZERO in Redis). Bit i of `candidates` is set if byte i has the
- * form 01xxxxxx. In a series of candidates, every other one is only the second byte of a long run. Returns
- * the bits of those that begin a long run.
+ * form 01xxxxxx. In a series of candidates, every other one is only the second byte of a long run. Returns a
+ * mask of the candidates that really begin a long run.
  */
 static inline unsigned bzd_hll_find_long_runs(unsigned candidates) {
     const unsigned even = 0x5555, series_begins = candidates & ~(candidates << 1);

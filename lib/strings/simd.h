@@ -27,7 +27,9 @@
 #define BZD_HAS_POPCNT() 0
 #endif
 
-/** Marks a function that is compiled again with the instructions of each caller. */
+/**
+ * Marks a function that is always inlined, so that it is compiled with the instruction set of each caller.
+ */
 #define BZD_FOR_EACH_TARGET inline __attribute__((always_inline))
 
 /** Four words, which the compiler keeps in the widest registers that the function may use. */

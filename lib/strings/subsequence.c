@@ -1,6 +1,6 @@
 /**
- * This is the usual table of dynamic programming, with a row for each prefix of the first string. Neighbours
- * in a row differ by at most 1, so a cell takes one bit, and an addition computes 64 cells at once (the
+ * This is the usual dynamic programming table, with a row for each prefix of the first string. Neighbours in
+ * a row differ by at most 1, so a cell takes one bit, and an addition computes 64 cells at once (the
  * bit-parallel algorithm of Crochemore, Iliopoulos, Pinzon and Reid).
  */
 #include "strings/subsequence.h"
