@@ -7,7 +7,7 @@
 enum {
     LINE_SIZE = 64,
     PAGE_SIZE_MIN = 4096,
-    SHELVES_MIN = 1, /* Most tables of small keyspaces never get a second shelf. */
+    SHELVES_MIN = 1, /* Most tables of small keyspaces need only one shelf (see table_places.h). */
 };
 
 _Static_assert(64 * BZD_PLACES_LARGE <= BZD_LEND_MAX, "the largest shelf can be lent");
@@ -31,8 +31,8 @@ static bool is_lent(size_t size) {
 }
 
 /**
- * Returns true if the pages of a shelf count as memory one by one, as they come into use. That requires that
- * the shelf consists of whole pages.
+ * Returns true if the pages of a shelf are added to the memory usage one at a time, as they come into use.
+ * This requires that the shelf consists of whole pages.
  */
 static bool is_paged(const struct bzd_places *places, size_t size) {
     return is_lent(size) && places->page_size <= BZD_LEND_MIN;
@@ -46,7 +46,7 @@ static bool is_mapped(const struct bzd_places *places, size_t size) {
     return !is_lent(size) && size >= places->page_size;
 }
 
-/** Returns the bytes of a shelf that count as memory as soon as the shelf exists. */
+/** Returns how many bytes of a shelf are added to the memory usage as soon as the shelf is created. */
 static size_t counted_size(const struct bzd_places *places, size_t size) {
     if (is_paged(places, size))
         return 0;
@@ -127,7 +127,10 @@ void bzd_places_deinit(struct bzd_places *places) {
     bzd_places_init(places, places->env, places->arena, places->place_size);
 }
 
-/** Returns the bytes that entering a place adds: a page if one begins there, and otherwise 0. */
+/**
+ * Returns the bytes that using the place `index` adds to the memory usage: one page if the place begins a
+ * page of a shelf that is counted by pages, and otherwise 0.
+ */
 static size_t page_at(const struct bzd_places *places, uint32_t index) {
     uint32_t shelf = bzd_places_shelf_of(index);
     size_t offset = (size_t)(index - bzd_places_shelf_begin(shelf)) * places->place_size;
