@@ -19,7 +19,10 @@ static bool reach(struct bzd_text_node **root, struct bzd_text_memory *memory, u
     return true;
 }
 
-/** Returns a page that may be changed, and creates it if necessary. Returns NULL if there is no memory. */
+/**
+ * Returns a page that may be changed. It copies shared nodes on the way, and creates missing ones. Returns
+ * NULL if there is no memory.
+ */
 static struct bzd_document_page *own_page(struct bzd_text_node **link, struct bzd_text_memory *memory,
                                           uint32_t page) {
     if (!reach(link, memory, page))

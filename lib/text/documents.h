@@ -27,7 +27,7 @@ struct bzd_document_page {
     const uint8_t *entries[BZD_DOCUMENT_PAGE_SIZE]; /**< NULL for a number that is not in use */
     union {
         struct bzd_document_stats stats;
-        uint32_t next_free; /**< like bzd_documents::first_free */
+        uint32_t next_free; /**< the next unused number, encoded like bzd_documents::first_free */
     } slots[BZD_DOCUMENT_PAGE_SIZE];
 };
 
@@ -35,11 +35,14 @@ struct bzd_document_page {
 struct bzd_documents {
     struct bzd_text_node *root;
     uint32_t end;        /**< All numbers are below this one. */
-    uint32_t first_free; /**< one more than the first number in the list of unused ones, or 0 */
+    uint32_t first_free; /**< the head of the list of unused numbers, plus 1; 0 if the list is empty */
     uint64_t length;     /**< the sum of all lengths */
 };
 
-/** Returns the page that has a number below `end`, in its slot `number % BZD_DOCUMENT_PAGE_SIZE`. */
+/**
+ * Returns the page of a document number, which must be below `end`. The document is in the page's slot
+ * `number % BZD_DOCUMENT_PAGE_SIZE`.
+ */
 static inline const struct bzd_document_page *bzd_documents_page(const struct bzd_documents *documents,
                                                                  uint32_t number) {
     const struct bzd_text_node *node = documents->root;
@@ -63,8 +66,10 @@ static inline uint32_t bzd_documents_next(const struct bzd_documents *documents)
     return documents->first_free != 0 ? documents->first_free - 1 : documents->end;
 }
 
-/** Adds or changes a document, or removes it if `entry` is NULL. Returns false if there is no memory; the
- * table is then good only for being released. */
+/**
+ * Adds or changes a document, or removes it if `entry` is NULL. Returns false if there is no memory; the
+ * table can then only be released.
+ */
 bool bzd_documents_set(struct bzd_documents *documents, struct bzd_text_memory *memory, uint32_t number,
                        const uint8_t *entry, struct bzd_document_stats stats);
 

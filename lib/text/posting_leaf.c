@@ -1,4 +1,7 @@
-/** The `count` of a leaf is the number of its cells. Its allocation is only a little larger than they are. */
+/**
+ * The `count` of a leaf is the number of 4-byte cells that it uses. Its allocation is only a little larger
+ * than those cells.
+ */
 #include "text/posting_leaf.h"
 
 #include "base/codec.h"
@@ -30,7 +33,7 @@ static void set_count(uint32_t *run, size_t count) {
     ((uint8_t *)run)[offsetof(struct run_head, count)] = (uint8_t)count;
 }
 
-/** Returns the cells that a run has before its postings. Even the empty word takes one. */
+/** Returns the number of cells for the header and the word of a run. Even the empty word takes one cell. */
 static size_t front_cells(size_t word_size) {
     return 1 + (word_size + CELL - 1) / CELL + (word_size == 0);
 }
@@ -177,7 +180,7 @@ static void close_gap(struct bzd_text_node **link, struct bzd_text_memory *memor
     (*link)->count = (uint8_t)used;
     if (size_for(used) + SIZE_STEP < (*link)->size)
         (void)bzd_text_node_resize(memory, link,
-                                   size_for(used)); /* If this fails, the leaf keeps its room. */
+                                   size_for(used)); /* If this fails, the leaf keeps its size. */
 }
 
 bool bzd_leaf_is_full(const struct bzd_text_node *leaf, struct bzd_slice word) {
@@ -229,7 +232,7 @@ __attribute__((cold)) struct bzd_text_node *bzd_leaf_split(struct bzd_text_node 
     while (run + run_cells(cells + run) <= cut)
         run += run_cells(cells + run);
     const size_t count = head_of(cells + run).count, first = run + run_cells(cells + run) - count;
-    /* If the middle is among the postings of a run, both halves get the front of that run. */
+    /* If the middle is among the postings of a run, both halves get that run's header and word. */
     const size_t front = cut > first ? first - run : 0;
     cut = front > 0 ? cut : run;
     struct bzd_text_node *right = bzd_text_node_create(memory, size_for(front + used - cut), 0);

@@ -7,12 +7,13 @@
  *
  *     | document, 32 bits | field, 6 bits | an earlier field has the word too, 1 bit | frequency, 8 bits |
  *
- * A leaf is a sorted sequence of *runs*. A run has postings of one word whose upper half is the same, so each
- * takes four bytes, and a rare word costs little more than its letters:
+ * A leaf is a sorted sequence of *runs*. A run holds postings of one word that have the same upper 32 bits.
+ * Those bits are stored once, so each posting takes four bytes, and a rare word costs little more than its
+ * letters:
  *
  *     | sizes and upper half | the word, padded with zeros | the lower half of each posting |
  *
- * All parts consist of *cells* of 4 bytes. A word has no zero byte.
+ * All parts consist of *cells* of 4 bytes. A word never contains a zero byte.
  */
 #ifndef BZD_POSTING_LEAF_H
 #define BZD_POSTING_LEAF_H
@@ -39,7 +40,7 @@ struct bzd_posting_key bzd_posting_key(struct bzd_slice word, uint64_t posting);
 /** The postings of a run, from some position to its end. */
 struct bzd_posting_run {
     struct bzd_slice word;
-    uint64_t upper; /**< the bits that all its postings have in addition to their lower half */
+    uint64_t upper; /**< the upper 32 bits, which all postings of the run share */
     const uint32_t *at, *end;
     const uint32_t *leaf_end;
 };
@@ -55,7 +56,7 @@ bool bzd_leaf_seek(const struct bzd_text_node *leaf, const struct bzd_posting_ke
  */
 uint64_t bzd_leaf_rank(const struct bzd_text_node *leaf, const struct bzd_posting_key *key);
 
-/** What a change has done. */
+/** The result of adding or removing a posting. */
 enum bzd_posting_outcome {
     BZD_POSTING_NO_MEMORY,
     BZD_POSTING_UNCHANGED,
@@ -63,7 +64,7 @@ enum bzd_posting_outcome {
     BZD_POSTING_RUN_CHANGED, /**< A run was added or removed too, so the word may be new or gone. */
 };
 
-/* The functions that change leaves need them to have one owner. They may move them. */
+/* The following functions that change a leaf require that it is not shared. They may reallocate the leaf. */
 
 /** Returns true if a leaf must be split before a posting of this word is added. */
 bool bzd_leaf_is_full(const struct bzd_text_node *leaf, struct bzd_slice word);
@@ -72,7 +73,9 @@ enum bzd_posting_outcome bzd_leaf_add(struct bzd_text_node **link, struct bzd_te
 /** Removes a posting. The leaf is empty afterwards if its `count` is 0. */
 enum bzd_posting_outcome bzd_leaf_remove(struct bzd_text_node **link, struct bzd_text_memory *memory,
                                          const struct bzd_posting_key *key);
-/** Moves the second half of a full leaf to a new one. Returns that, or NULL if there is no memory. */
+/**
+ * Moves the second half of a full leaf to a new leaf. Returns the new leaf, or NULL if there is no memory.
+ */
 struct bzd_text_node *bzd_leaf_split(struct bzd_text_node **link, struct bzd_text_memory *memory);
 /** Returns true if two leaves together are small enough to become one. */
 bool bzd_leaf_can_merge(const struct bzd_text_node *left, const struct bzd_text_node *right);

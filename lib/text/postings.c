@@ -6,7 +6,7 @@ enum { WIDTH = BZD_TEXT_NODE_WIDTH, HEAD_SIZE = 16, PREFETCHED_BYTES = 768 };
 
 /** What an inner node knows about a child. */
 struct summary {
-    uint64_t head[2], posting; /* those of the child's first key */
+    uint64_t head[2], posting; /* the `head` and `posting` of the child's first key */
     uint64_t count;            /* the postings without BZD_POSTING_REPEATS */
 };
 
@@ -25,8 +25,10 @@ static struct bzd_posting_run first_run(const struct bzd_text_node *node) {
     return bzd_leaf_first(node);
 }
 
-/** Returns true if the first key of a child sorts after a key. For a word below 16 bytes it has no branch
- * that depends on the child. */
+/**
+ * Returns true if the first key of a child sorts after a key. For a word shorter than 16 bytes, the
+ * comparison is branch-free.
+ */
 static __attribute__((noinline)) bool begins_after(const struct bzd_text_node *node, size_t slot,
                                                    const struct bzd_posting_key *key) {
     const struct summary *child = &summaries_of(node)[slot];
@@ -39,12 +41,16 @@ static __attribute__((noinline)) bool begins_after(const struct bzd_text_node *n
     return (child->head[0] > key->head[0]) | ((child->head[0] == key->head[0]) & is_after);
 }
 
-/** Returns the last child that does not begin after a key, or else the first child. A leaf is prefetched. */
+/**
+ * Returns the index of the last child whose first key is not after `key`, or 0 if there is none. If that
+ * child is a leaf, it is prefetched.
+ */
 static unsigned slot_of(const struct bzd_text_node *node, const struct bzd_posting_key *key) {
     size_t slot = 0;
     for (size_t count = node->count; count > 1; count -= count / 2)
         slot += count / 2 & ((size_t)begins_after(node, slot + count / 2, key) - 1);
-    /* A leaf is read from its beginning, and each step depends on the one before. */
+    /* A leaf is scanned from its beginning, and the address of each run depends on the previous run, so the
+     * cache misses would not overlap without prefetching. */
     for (size_t at = 0; node->height == 1 && at < PREFETCHED_BYTES; at += 64)
         bzd_prefetch((const char *)bzd_text_node_children(node)[slot] + at);
     return (unsigned)slot;
@@ -147,7 +153,7 @@ static bool is_full(const struct bzd_text_node *node, struct bzd_slice word) {
     return node->height > 0 ? node->count == WIDTH : bzd_leaf_is_full(node, word);
 }
 
-/** Splits a child that has one owner. */
+/** Splits a child, which must not be shared. Returns false if there is no memory. */
 static bool split(struct bzd_text_node *node, unsigned slot, struct bzd_text_memory *memory) {
     struct bzd_text_node **children = bzd_text_node_children(node);
     struct bzd_text_node *right = node->height > 1
@@ -169,7 +175,7 @@ static void drop_child(struct bzd_text_node *node, unsigned slot, struct bzd_tex
     move_children(node, slot, node, slot + 1);
 }
 
-/** Merges a child with the next one if they are small. If memory is lacking, they stay apart. */
+/** Merges a child with the next one if both are small. If memory runs out, they are not merged. */
 static void merge(struct bzd_text_node *node, unsigned slot, struct bzd_text_memory *memory) {
     struct bzd_text_node **pair = bzd_text_node_children(node) + slot;
     const bool are_small = node->height > 1 ? pair[0]->count + pair[1]->count <= WIDTH * 2 / 3
@@ -196,7 +202,10 @@ static void shrink(struct bzd_text_node *node, unsigned slot, struct bzd_text_me
         merge(node, slot - (slot > 0), memory);
 }
 
-/** Changes a subtree whose root has one owner, and is not full if the posting is added. */
+/**
+ * Adds or removes a posting in a subtree. The subtree's root must not be shared, and must not be full if the
+ * posting is added.
+ */
 static enum bzd_posting_outcome change(struct bzd_text_node **link, struct bzd_text_memory *memory,
                                        const struct bzd_posting_key *key, bool adds) {
     struct bzd_text_node *node = *link;
@@ -218,7 +227,7 @@ static enum bzd_posting_outcome change(struct bzd_text_node **link, struct bzd_t
         summaries_of(node)[slot].count += adds ? 1 : UINT64_MAX;
     if (!adds)
         shrink(node, slot, memory);
-    else if (slot == 0) /* Only there can a key sort before the first key of its child. */
+    else if (slot == 0) /* Only in slot 0 can a new key sort before the child's first key. */
         note_first(node, slot);
     return outcome;
 }
@@ -234,7 +243,7 @@ static bool make_room(struct bzd_text_node **root, struct bzd_text_memory *memor
         return false;
     bzd_text_node_children(above)[above->count++] = *root;
     *root = above;
-    return true; /* The change splits the old root, and that fills in the summaries. */
+    return true; /* change() then splits the old root, which fills in the summaries. */
 }
 
 enum bzd_posting_outcome bzd_postings_change(struct bzd_text_node **root, struct bzd_text_memory *memory,

@@ -22,11 +22,13 @@ bool bzd_postings_seek(const struct bzd_text_node *root, struct bzd_slice word, 
 bool bzd_postings_next_run(const struct bzd_text_node *root, struct bzd_posting_run *run);
 /** Moves to the first run of the next word. Returns false if there is none. */
 bool bzd_postings_next_word(const struct bzd_text_node *root, struct bzd_posting_run *run);
-/** Returns the number of documents that have a word, given its first run. */
+/** Returns the number of documents that contain a word, given the word's first run. */
 uint64_t bzd_postings_count(const struct bzd_text_node *root, const struct bzd_posting_run *first);
 
-/** Adds or removes a posting, unless the tree is already in that state. After ::BZD_POSTING_NO_MEMORY the
- * tree is good only for being released. */
+/**
+ * Adds or removes a posting. It does nothing if the posting is already present or already absent. After
+ * ::BZD_POSTING_NO_MEMORY the tree can only be released.
+ */
 enum bzd_posting_outcome bzd_postings_change(struct bzd_text_node **root, struct bzd_text_memory *memory,
                                              struct bzd_slice word, uint64_t posting, bool adds);
 

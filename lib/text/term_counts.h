@@ -24,8 +24,7 @@ struct bzd_term_counts {
     const struct bzd_hash_key *hash_key;
     struct bzd_buffer terms; /**< an array of struct bzd_term_count */
     struct bzd_buffer words;
-    struct bzd_buffer
-        slots; /**< a hash table that has, for each word, one more than the number of its last term */
+    struct bzd_buffer slots; /**< a hash table from each word to the index of its last term, plus 1 */
 };
 
 void bzd_term_counts_init(struct bzd_term_counts *counts, const blitzdb_env *env,

@@ -4,7 +4,7 @@
  * postings.h).
  *
  * A node with several owners never changes, so a thread that has retained a root can read the tree without a
- * lock. All other operations are for one thread at a time. The empty tree is NULL.
+ * lock. All other operations must be called by one thread at a time. The empty tree is NULL.
  */
 #ifndef BZD_TEXT_NODE_H
 #define BZD_TEXT_NODE_H
@@ -28,7 +28,7 @@ struct bzd_text_branch {
     struct bzd_text_node *children[BZD_TEXT_NODE_WIDTH];
 };
 
-/** The allocator and the memory account of a text index. */
+/** The allocator of a text index, and its memory usage. */
 struct bzd_text_memory {
     const blitzdb_env *env;
     uint64_t bytes; /**< the size of the current trees, without nodes that only read views still own */
@@ -60,8 +60,10 @@ static inline void bzd_text_node_retain(struct bzd_text_node *root) {
 }
 
 void bzd_text_node_release(struct bzd_text_node *root, const blitzdb_env *env);
-/** Frees the last few leaves of a tree whose nodes have no other owner. Returns the root, or NULL if nothing
- * is left. The remainder is good only for being freed. */
+/**
+ * Frees the last few leaves of a tree whose nodes have no other owner. Returns the root, or NULL if nothing
+ * is left. The remaining tree can only be freed.
+ */
 struct bzd_text_node *bzd_text_node_free_piece(struct bzd_text_node *root, const blitzdb_env *env);
 
 #endif

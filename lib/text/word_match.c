@@ -1,8 +1,10 @@
 #include "text/word_match.h"
 
-/** Returns the character at `*at`, as its bytes packed into a number, and advances `*at`. The first byte
- * alone decides the size, so words with a common prefix have the same characters there, even in malformed
- * UTF-8. */
+/**
+ * Returns the character at `*at`, as its bytes packed into a number, and advances `*at`. The first byte alone
+ * decides the size, so a common prefix of two words is split into the same characters, even in malformed
+ * UTF-8.
+ */
 static uint32_t next_character(struct bzd_slice text, size_t *at) {
     const uint8_t *bytes = text.data;
     uint32_t character = bytes[(*at)++];

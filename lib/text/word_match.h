@@ -1,18 +1,19 @@
 /**
  * @file
- * @brief Fuzzy and wildcard matching of words. Both count the characters of UTF-8, and not bytes.
+ * @brief Fuzzy and wildcard matching of words. Both count UTF-8 characters, not bytes.
  */
 #ifndef BZD_WORD_MATCH_H
 #define BZD_WORD_MATCH_H
 
 #include "base/bytes.h"
 
-/** The most bytes in the operand of a fuzzy or wildcard match, and the largest edit distance. */
+/** The maximum size in bytes of the operand of a fuzzy or wildcard match, and the largest edit distance. */
 enum { BZD_WORD_OPERAND_MAX = 100, BZD_EDIT_DISTANCE_MAX = 3 };
 
 /**
  * Returns true if the Levenshtein distance between two words is at most `distance`. If no word that begins
- * with the first n bytes of `word` can be that near, it sets `*hopeless_out` to n, and otherwise to 0.
+ * with the first n bytes of `word` can be within that distance, it sets `*hopeless_out` to n, and otherwise
+ * to 0.
  */
 bool bzd_word_is_near(struct bzd_slice operand, unsigned distance, struct bzd_slice word,
                       size_t *hopeless_out);
