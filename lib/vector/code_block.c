@@ -9,13 +9,15 @@
 #include "vector/simd.h"
 
 enum {
-    LEVEL_MAX = 15, /**< a dimension of the query has four bits, so a byte can hold the sum of two rows */
+    LEVEL_MAX = 15, /**< each query dimension has 4 bits, so a byte holds the sum of two rows */
     ROWS_MAX = 512, /**< 16 bits can hold the sum of this many rows */
-    AHEAD = 1024,   /**< the distance of prefetching, in bytes */
+    AHEAD = 1024,   /**< the prefetch distance in bytes */
 };
 
-/** Returns the byte of a row that belongs to a slot. The kernels add up the even and the odd bytes
- * separately, and this order puts their sums in the order of the slots. */
+/**
+ * Returns the offset of a slot's byte within a row. The kernels add up the even and the odd bytes separately,
+ * and this order puts their sums in the order of the slots.
+ */
 static unsigned column_of(unsigned slot) {
     return slot % 32 * 2 + slot / 32;
 }
@@ -54,8 +56,11 @@ void bzd_code_block_copy(struct bzd_code_block *to, unsigned to_slot, const stru
         to->rows[i][column_of(to_slot)] = from->rows[i][column_of(from_slot)];
 }
 
-/** Fills the table of four dimensions. For each combination of signs, it adds the level of each positive
- * dimension, and LEVEL_MAX minus the level of each negative one. */
+/**
+ * Fills the 16-entry lookup table for four dimensions. `levels` are the query's values, which are quantized
+ * to 0 .. LEVEL_MAX. The entry for a combination of signs is a sum over the four dimensions: the level if the
+ * sign is positive, and LEVEL_MAX minus the level if it is negative.
+ */
 static inline void fill_table(uint8_t *table, bzd_quad levels) {
     typedef uint16_t __attribute__((vector_size(16), aligned(1), may_alias)) byte_pairs;
     static const byte_pairs flips[4] = {{0x000F, 0x000F, 0x000F, 0x000F, 0x000F, 0x000F, 0x000F, 0x000F},

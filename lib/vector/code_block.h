@@ -2,11 +2,12 @@
  * @file
  * @brief A block holds the *codes* of 64 points, and estimates their distances from a query all at once.
  *
- * A code has one bit for each dimension: the sign of the point's *residual*, which is its difference from the
- * centre of its cell. With two numbers for each point, the signs give an unbiased estimate of an inner
- * product, whose error is known (J. Gao and C. Long, "RaBitQ", 2024). The codes are stored transposed, so
- * that one shuffle instruction looks up four bits of many codes in a table that is made from the query (F.
- * André and others, "Cache locality is not enough", 2015).
+ * A *point* is a rotated vector (rotation.h). Its code has one bit for each dimension: the sign of the
+ * point's *residual*, which is its difference from the centre of its cell. With two numbers for each point,
+ * the signs give an unbiased estimate of an inner product, whose error is known (J. Gao and C. Long,
+ * "RaBitQ", 2024). The codes are stored transposed, so that one shuffle instruction looks up four bits of
+ * many codes in a table that is made from the query (F. André and others, "Cache locality is not enough",
+ * 2015).
  */
 #ifndef BZD_CODE_BLOCK_H
 #define BZD_CODE_BLOCK_H
@@ -18,7 +19,7 @@
 enum { BZD_CODE_SLOTS = 64 };
 
 struct bzd_code_block {
-    const uint8_t *entries[BZD_CODE_SLOTS]; /**< what each point belongs to */
+    const uint8_t *entries[BZD_CODE_SLOTS]; /**< the entry of the key that each point belongs to */
     float lengths[BZD_CODE_SLOTS];          /**< the length of each residual */
     float factors[BZD_CODE_SLOTS];  /**< the square of that length, divided by the residual's L1 norm */
     uint8_t rows[][BZD_CODE_SLOTS]; /**< each row has the signs of 8 dimensions */
@@ -42,10 +43,10 @@ struct bzd_estimator {
     uint8_t *tables; /**< room for 4 * `width` bytes */
     unsigned simd;   /**< ::bzd_simd */
     bool is_inner;   /**< the distance is the negated inner product, and not the squared L2 distance */
-    float margin;    /**< how many standard deviations a bound is below the estimate */
-    float base;      /**< the distance of the centre */
-    float step;      /**< what one unit of a table is worth */
-    float error;     /**< the margin for a residual of the length 1 */
+    float margin;    /**< the number of standard deviations between the estimate and the bound */
+    float base;      /**< the distance from the query to the cell's centre */
+    float step;      /**< the scale that converts a sum of table values to a distance */
+    float error;     /**< the safety margin, as a distance, for a residual of length 1 */
 };
 
 /** Prepares the estimator for a cell. `distance` is the distance between the query and the centre. */

@@ -8,7 +8,7 @@
 
 #include <blitzdb/index.h>
 
-/** Each value is the flag that declares the type. */
+/** Each value is the field flag that declares that component type. */
 enum bzd_component {
     BZD_FLOAT32 = 0,
     BZD_FLOAT16 = BLITZDB_FIELD_FLOAT16,

@@ -20,7 +20,10 @@ void bzd_ivf_cells_release(struct bzd_ivf_cells *cells, const blitzdb_env *env) 
     bzd_free(env, cells);
 }
 
-/** Makes the list of cells private, and longer by `more`. The cells themselves may still be shared. */
+/**
+ * Copies the array of cells if it is shared, and enlarges it by `more` entries. The cells themselves may
+ * still be shared.
+ */
 static bool make_writable(struct bzd_ivf *ivf, uint32_t more) {
     struct bzd_ivf_cells *old = ivf->cells;
     if (old->owners == 1 && more == 0)
@@ -72,7 +75,10 @@ static const uint8_t *as_entry(uint32_t number) {
     return (const uint8_t *)(uintptr_t)number;
 }
 
-/** Makes a new directory around the mean of all centres, where their codes are most accurate. */
+/**
+ * Rebuilds the directory, with the mean of all centres as its own centre. That makes the codes of the centres
+ * most accurate.
+ */
 static bool renew_directory(struct bzd_ivf *ivf) {
     struct bzd_ivf_cell **all = ivf->cells->all;
     const size_t width = ivf->space.width;
@@ -122,8 +128,10 @@ struct choice {
     float distance;
 };
 
-/** Measures the centre at a position of the directory. Of two equal centres it prefers the smaller cell, so
- * that many copies of one vector spread over several cells. */
+/**
+ * Computes the distance to the centre at a position of the directory, and updates `best`. If two centres are
+ * equally near, it prefers the smaller cell, so that many copies of one vector are spread over several cells.
+ */
 static void consider(const struct bzd_ivf *ivf, uint32_t at, struct choice *best) {
     struct bzd_ivf_cell *const *all = ivf->cells->all;
     const uint32_t number = bzd_ivf_cells_listed(ivf->cells, ivf->space.width, at);

@@ -1,16 +1,17 @@
 /**
  * @file
  * @brief An inverted file (IVF): the points of a vector field, each in the cell whose centre was nearest when
- * the point arrived.
+ * the point was added.
  *
- * Cells have numbers, from 1 on, which do not change. The cell 0 is the *directory*: its points are the
- * centres of the others, so the nearest centres are found in the same way as the nearest vectors.
+ * A *point* is a rotated vector (rotation.h), and a *cell* is a cluster of points. Cells are numbered from 1,
+ * and their numbers do not change. Cell 0 is the *directory*: its points are the centres of the other cells,
+ * so the nearest centres are found in the same way as the nearest vectors.
  *
  * There is no training phase. training.h replaces one cell at a time, in small steps.
  *
  * A version of the cells that has several owners never changes, so a thread that has retained it can search
- * it without a lock. All other operations, including retaining and releasing, are for one thread at a time.
- * After a function has failed for lack of memory, the inverted file can only be destroyed.
+ * it without a lock. All other operations, including retaining and releasing, must be called by one thread at
+ * a time. After a function has failed for lack of memory, the inverted file can only be destroyed.
  */
 #ifndef BZD_IVF_H
 #define BZD_IVF_H
@@ -25,13 +26,13 @@ struct bzd_ivf_cells {
     struct bzd_ivf_cell *all[]; /**< by number; NULL for an unused number */
 };
 
-/** The replacement of a cell. Only training.c changes it. */
+/** The progress of replacing a cell (see training.h). Only training.c changes it. */
 struct bzd_training {
     uint32_t cell;     /**< the number of the cell, or 0 */
-    uint32_t position; /**< the next point to learn from */
-    uint32_t seen[2];  /**< how many points each new centre has learnt from */
+    uint32_t position; /**< the next point to use for computing the new centres */
+    uint32_t seen[2];  /**< the number of points that each new centre is the mean of */
     bool is_draining;  /**< the cell receives no more points, and its points are moving to other cells */
-    uint32_t turn;     /**< the cell that was last checked in turn */
+    uint32_t turn;     /**< the last cell that the round-robin check has visited */
 };
 
 struct bzd_ivf {
@@ -44,8 +45,8 @@ struct bzd_ivf {
     /* Each of these arrays has the width of a point. */
     float *point; /**< the point that bzd_ivf_add() adds */
     float *spare;
-    float *means[2];  /**< the new centres of the training, not rotated yet */
-    void *vectors[2]; /**< room for two vectors of the field, for the caller */
+    float *means[2];  /**< the new centres that training is computing, not rotated yet */
+    void *vectors[2]; /**< two buffers for a vector of the field, for the caller's use */
 };
 
 /** Creates an empty inverted file for a field, which is borrowed. Returns NULL if memory runs out. */
@@ -58,9 +59,9 @@ uint32_t bzd_ivf_add(struct bzd_ivf *ivf, const uint8_t *entry);
 /** Works like bzd_ivf_cell_replace() on the cell that has this number. */
 bool bzd_ivf_replace(struct bzd_ivf *ivf, uint32_t number, const uint8_t *entry, const uint8_t *heir);
 
-/** Adds an empty cell around a rotated point. */
+/** Adds an empty cell whose centre is a rotated point. Returns false if memory runs out. */
 bool bzd_ivf_open_cell(struct bzd_ivf *ivf, const float *centre);
-/** Removes an empty cell, which must not be the last one. */
+/** Removes an empty cell, which must not be the only cell. */
 bool bzd_ivf_close_cell(struct bzd_ivf *ivf, uint32_t number);
 
 /** Returns the number of the cell whose centre is the point `at` of the directory. */

@@ -45,7 +45,7 @@ void bzd_ivf_cell_discard(struct bzd_ivf_cell *cell, struct bzd_ivf_space *space
     bzd_ivf_cell_release(cell, space->env);
 }
 
-/** Makes a cell private, with room for `count` points and at most one spare block. */
+/** Makes sure that a cell is not shared, and has room for `count` points and at most one spare block. */
 static bool make_writable(struct bzd_ivf_cell **cell, struct bzd_ivf_space *space, uint32_t count) {
     const uint32_t needed = (count + BZD_CODE_SLOTS - 1) / BZD_CODE_SLOTS * BZD_CODE_SLOTS;
     if ((*cell)->owners == 1 && (*cell)->capacity - needed <= BZD_CODE_SLOTS)

@@ -3,8 +3,8 @@
  * @brief A cell: a centre, and the codes of the points near it, in one copy-on-write allocation.
  *
  * A cell with several owners never changes, so it can be read without a lock. Everything else, including
- * releasing, is for one thread at a time. A function that changes a cell may move it. It returns false if
- * memory runs out, and the cell is then unchanged.
+ * releasing, must be done by one thread at a time. A function that changes a cell may move it. It returns
+ * false if memory runs out, and the cell is then unchanged.
  */
 #ifndef BZD_IVF_CELL_H
 #define BZD_IVF_CELL_H
@@ -49,12 +49,14 @@ static inline uint64_t bzd_ivf_cell_slots(const struct bzd_ivf_cell *cell, uint3
 struct bzd_ivf_cell *bzd_ivf_cell_create(struct bzd_ivf_space *space, const float *centre);
 /** Removes an owner from a cell, which may be NULL. */
 void bzd_ivf_cell_release(struct bzd_ivf_cell *cell, const blitzdb_env *env);
-/** Releases a cell that leaves the current version. */
+/** Releases a cell that is removed from the current version, and subtracts its size from the memory usage. */
 void bzd_ivf_cell_discard(struct bzd_ivf_cell *cell, struct bzd_ivf_space *space);
 
 bool bzd_ivf_cell_add(struct bzd_ivf_cell **cell, struct bzd_ivf_space *space, const uint8_t *entry,
                       const float *point);
-/** Gives the point of `entry`, which must be in the cell, to `heir`. If that is NULL, it removes the point.
+/**
+ * Replaces `entry`, which must be in the cell, with the entry `heir`, and keeps its point. If `heir` is NULL,
+ * it removes the point.
  */
 bool bzd_ivf_cell_replace(struct bzd_ivf_cell **cell, struct bzd_ivf_space *space, const uint8_t *entry,
                           const uint8_t *heir);

@@ -8,7 +8,7 @@
 
 enum { CANDIDATES_MAX = 1024, ROUND_BLOCKS_MAX = 1024 };
 
-/** Puts an item at the position `at` of a heap, or as far below it as its key requires. */
+/** Puts an item at the position `at` of a heap, and moves it down until the heap is ordered. */
 static void sift_down(struct bzd_query_candidates *heap, size_t at, struct bzd_candidate item) {
     for (size_t child; (child = 2 * at + 1) < heap->count; at = child) {
         child += child + 1 < heap->count && heap->all[child + 1].key < heap->all[child].key;
@@ -38,7 +38,7 @@ static float distance_to(const struct bzd_ivf_probe *probe, const struct bzd_ivf
     return estimator->is_inner ? -sum : sum;
 }
 
-/** Returns the distance within which a point is a neighbour. */
+/** Returns the distance of the farthest neighbour so far, or infinity while there are fewer than `wanted`. */
 static float limit_of(const struct bzd_ivf_probe *probe) {
     return probe->neighbours.count < probe->wanted ? INFINITY : -probe->neighbours.all->key;
 }
@@ -68,7 +68,9 @@ static const struct bzd_ivf_cell *cell_of(const struct bzd_ivf_probe *probe,
     return probe->cells->all[(uintptr_t)listed->entry];
 }
 
-/** Orders the cells by the bounds that the directory gives. Their `position` stays 0 until the key is exact.
+/**
+ * Builds the heap of cells, ordered by the lower bounds from the directory. A cell's `position` is 0 until
+ * next_cell() has replaced its bound with the exact distance.
  */
 static void list_cells(struct bzd_ivf_probe *probe) {
     begin_cell(probe, probe->cells->all[0]);
@@ -81,7 +83,7 @@ static void list_cells(struct bzd_ivf_probe *probe) {
     probe->blocks = 0;
 }
 
-/** Begins the cell with the nearest centre, if one is left. */
+/** Starts to scan the unscanned cell with the nearest centre. Returns false if none is left. */
 static bool next_cell(struct bzd_ivf_probe *probe) {
     struct bzd_query_candidates *heap = &probe->unscanned;
     if (heap->count == 0)
@@ -128,16 +130,20 @@ struct bzd_ivf_probe *bzd_ivf_probe_begin(void *memory, const struct bzd_ivf_cel
     return probe;
 }
 
-/** Returns true if the centre of the current cell is farther than a multiple of the limit. Inner products can
- * be negative, so their ratio means nothing. */
+/**
+ * Returns true if the distance to the centre of the current cell is more than `multiple` times the distance
+ * to the farthest neighbour. It always returns false for the inner product, because those distances can be
+ * negative and their ratio means nothing.
+ */
 static bool is_beyond(const struct bzd_ivf_probe *probe, float multiple) {
     return !probe->estimator.is_inner && probe->estimator.base > multiple * limit_of(probe);
 }
 
 /**
- * Returns true if the remaining cells probably have no neighbours. The numbers were fitted to images, word
- * vectors and random data. While the centres are hardly farther than the neighbours, their order says little,
- * so the search then scans a tenth of the cells at least, and waits longer for another neighbour.
+ * Returns true if the remaining cells probably have no neighbours. The constants were tuned on images, word
+ * vectors and random data. While the centres are hardly farther away than the neighbours, the order of the
+ * cells says little. The search then scans at least a tenth of the cells (a fifth for the inner product), and
+ * continues for longer after it has last found a neighbour.
  */
 static bool has_settled(const struct bzd_ivf_probe *probe) {
     const size_t cells = probe->cells->all[0]->count;
@@ -178,7 +184,8 @@ bool bzd_ivf_probe_take(struct bzd_ivf_probe *probe, struct bzd_candidate *candi
 
 void bzd_ivf_probe_report(struct bzd_ivf_probe *probe, struct bzd_candidate candidate, double distance) {
     struct bzd_query_candidates *neighbours = &probe->neighbours;
-    /* The bounds are those of the negated inner product, or of the L2 distance between unit vectors. */
+    /* Converts the distance to the scale of the bounds: the negated inner product, or for the cosine metric
+     * the squared L2 distance between unit vectors. */
     candidate.key = -(float)(probe->metric == BLITZDB_METRIC_INNER    ? distance - 1
                              : probe->metric == BLITZDB_METRIC_COSINE ? 2 * distance
                                                                       : distance);

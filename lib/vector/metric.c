@@ -25,7 +25,7 @@ static float weight_of(const struct bzd_origin *origin) {
     return origin->metric == BLITZDB_METRIC_L2 ? 1 : 0;
 }
 
-/** Returns the size of the part of a vector that consists of whole steps. */
+/** Returns the size in bytes of the longest prefix of a vector that has a multiple of STEP components. */
 static inline size_t stepped_size(const struct bzd_origin *origin, enum bzd_component type) {
     return (origin->count - origin->count % STEP) * bzd_component_size(type);
 }
@@ -153,7 +153,7 @@ static struct sums sum_doubles(const struct bzd_origin *origin, const uint8_t *v
     return (struct sums){square[0] + square[1], product[0] + product[1]};
 }
 
-/** Sums the part of the vector that consists of whole steps. */
+/** Computes the sums for the longest prefix of the vector that has a multiple of STEP components. */
 static struct sums sum_most(const struct bzd_origin *origin, const void *vector, const void *ahead) {
     if (origin->type == BZD_FLOAT64)
         return sum_doubles(origin, vector, ahead);
@@ -172,8 +172,10 @@ static inline double load_one(enum bzd_component type, const uint8_t *vector, si
     return single;
 }
 
-/** Adds the rest of the vector in doubles, which no finite float can overflow. If the float sums overflowed
- * or underflowed, it sums the whole vector again. */
+/**
+ * Adds the components that sum_most() has left. It computes in doubles, so finite floats cannot overflow. If
+ * the float sums overflowed or underflowed, it sums the whole vector again.
+ */
 static struct sums complete(const struct bzd_origin *origin, const uint8_t *vector, struct sums sums) {
     size_t at = origin->count - origin->count % STEP;
     if (sums.square < square_min || !isfinite(sums.square + sums.product) ||

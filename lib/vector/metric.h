@@ -29,7 +29,7 @@ bool bzd_origin_init(struct bzd_origin *origin, const blitzdb_field *field, cons
 /**
  * Returns the distance between the origin and a vector of the same type and size, or NaN if a component is
  * infinite or NaN. A cosine distance is between 0 and 2, and is 1 if either vector is zero. The call also
- * prefetches one vector's size of bytes at `ahead`, which may be any address.
+ * prefetches a vector of the same size at `ahead`, which may be any address.
  */
 double bzd_distance(const struct bzd_origin *origin, const void *vector, const void *ahead);
 

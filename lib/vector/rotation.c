@@ -52,7 +52,8 @@ static void mix(const float *from, float *to, size_t width, float scale, random_
 
 void bzd_point_rotate(float *point, float *spare, size_t width) {
     random_bits state = {0x9E3779B9, 0x85EBCA6B, 0xC2B2AE35, 0x27D4EB2F};
-    /* The stages continue until every dimension has reached every other one a few times. */
+    /* The stages continue until each input dimension has contributed to every output dimension a few
+     * times. */
     for (size_t reached = 1; reached < 4 * width; reached *= 4) {
         mix(point, spare, width, 1, &state);
         mix(spare, point, width, 0.5F, &state);

@@ -21,8 +21,10 @@ static inline size_t bzd_point_width(const blitzdb_field *field) {
     return count < WIDTH_MIN ? WIDTH_MIN : (count + 15) / 16 * 16;
 }
 
-/** Converts a vector to a point that is not rotated yet. Returns false if the vector is *irregular*: it is
- * not finite, or it is so long or so short that floats cannot hold its square. */
+/**
+ * Converts a vector to a point that is not rotated yet. Returns false if the vector is *irregular*: it is not
+ * finite, or it is so long or so short that a float cannot hold the square of its length.
+ */
 bool bzd_point_load(const blitzdb_field *field, const void *vector, float *point_out);
 
 /** Rotates a point in place. `spare` has the same width, and is overwritten. */

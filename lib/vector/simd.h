@@ -18,7 +18,7 @@
 #include <arm_neon.h>
 #endif
 
-/** A processor that has one level also has the levels below it. */
+/** A processor that supports one level also supports the levels below it. */
 enum bzd_simd {
     BZD_SIMD_PORTABLE,
     BZD_SIMD_BASIC, /**< AVX2 with FMA and F16C, or NEON */
@@ -35,7 +35,8 @@ static inline float bzd_quad_sum(bzd_quad lanes) {
 
 static inline enum bzd_simd bzd_simd_best(void) {
 #ifdef __x86_64__
-    /* Every processor with AVX2 and FMA has F16C, which not every compiler can ask for. */
+    /* F16C is not tested, because not every compiler supports that test. Every processor with AVX2 and FMA
+     * has it. */
     if (!BZD_CPU_HAS(AVX2, "avx2") || !BZD_CPU_HAS(FMA, "fma"))
         return BZD_SIMD_PORTABLE;
     return BZD_CPU_HAS(AVX512BW, "avx512bw") ? BZD_SIMD_AVX512 : BZD_SIMD_BASIC;

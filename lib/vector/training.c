@@ -24,7 +24,10 @@ static bool is_due(const struct bzd_ivf *ivf, uint32_t number) {
                             (is_sparse(ivf, cell) && (cell->added > cell->count || cell->count == 0)));
 }
 
-/** Starts to replace a cell, if the last changed one or the next one in turn needs it. */
+/**
+ * Starts to replace a cell if one needs it. It checks the cell that was changed last, and the next cell in
+ * round-robin order.
+ */
 static bool begin(struct bzd_ivf *ivf) {
     const uint32_t turn = (ivf->training.turn + 1) % ivf->cells->capacity;
     const uint32_t number = is_due(ivf, ivf->recent) ? ivf->recent : is_due(ivf, turn) ? turn : 0;
