@@ -3,7 +3,7 @@
  * @brief How a waiting call subscribes to a cancel token.
  *
  * A call subscribes and then reads the token's flag. A cancel sets the flag and then wakes the subscribers.
- * So at least one of the two sees the other.
+ * So either the call sees the flag, or the cancel sees the subscription.
  */
 #ifndef BZD_DB_CANCEL_TOKEN_H
 #define BZD_DB_CANCEL_TOKEN_H
@@ -14,11 +14,11 @@
 
 #include "os/event.h"
 
-/** One call in the list of a token. The call owns it. */
+/** The entry of a waiting call in a token's list. The call owns the entry. */
 struct bzd_subscription {
     struct bzd_subscription *_Atomic next;
     struct bzd_subscription *_Atomic *link; /**< the pointer that points to this subscription */
-    struct bzd_event *event;                /**< is set by a cancel */
+    struct bzd_event *event;                /**< the event that a cancel sets */
 };
 
 /* These functions accept NULL as a token that is never canceled. */

@@ -38,7 +38,7 @@ static blitzdb_status join_queues(struct waiting_call *call) {
     return status;
 }
 
-/** Tries the keys that are ready. Returns TIMED_OUT if none is left, so that the call may sleep. */
+/** Tries the keys that are ready. Returns TIMED_OUT once no key is ready, and the call may then sleep. */
 static blitzdb_status attempt_ready_keys(struct waiting_call *call) {
     for (size_t i = 0; i < call->operation->key_count;) {
         bool is_ready;
@@ -49,7 +49,7 @@ static blitzdb_status attempt_ready_keys(struct waiting_call *call) {
             i++;
             continue;
         }
-        /* If another call was faster, the same key is polled again. */
+        /* If another call has taken the data first, the same key is polled again. */
         status = call->operation->attempt(call->operation, i);
         if (status != BLITZDB_TIMED_OUT)
             return status;
@@ -62,7 +62,8 @@ static blitzdb_status attempt_ready_keys(struct waiting_call *call) {
  */
 static blitzdb_status sleep_once(struct waiting_call *call) {
     uint64_t start_ns = now_ns(call->core);
-    /* A close does not wake a waiter whose watch has fired already, and the poll has just reset the watch. */
+    /* blitzdb_close() does not wake a waiter whose watch has already fired. The poll has just reset the
+     * watch, so a close that began before the poll must be detected here. */
     if (bzd_closing_has_begun(call->core))
         return BLITZDB_CLOSED;
     if (start_ns >= call->deadline_ns)

@@ -6,26 +6,27 @@
  *                                                          ^        |                |
  *                                                          +- sleep +<----nothing----+
  *
- * The poll after joining closes the gap between the first attempt and the first sleep.
+ * The keys are polled after joining, so that a write between the first attempt and joining the queues is not
+ * missed.
  */
 #ifndef BZD_WAIT_H
 #define BZD_WAIT_H
 
 #include "waiting/wait_queue.h"
 
-/** The index that the first attempt gets: it tries all keys. */
+/** The `ready_index` of the first attempt, which tries all keys. */
 #define BZD_ANY_KEY SIZE_MAX
 
-/** A pop or a read that may have to wait. A caller puts it at the start of a structure of its own. */
+/** A pop or a read that may have to wait. The caller embeds it as the first member of a larger structure. */
 struct bzd_operation {
     blitzdb *db;
     size_t key_count;
     /**
-     * Tries the operation without waiting, because the key with this index is ready. Returns TIMED_OUT if
-     * there was nothing.
+     * Tries the operation without waiting. `ready_index` is the index of a key that is ready, or
+     * ::BZD_ANY_KEY. Returns TIMED_OUT if there was nothing to pop or read.
      */
     blitzdb_status (*attempt)(struct bzd_operation *operation, size_t ready_index);
-    /** Returns what is awaited under a key. It is called after the first attempt. */
+    /** Returns the condition to wait for on the key with this index. It is called after the first attempt. */
     struct bzd_awaited (*awaited)(const struct bzd_operation *operation, size_t index);
 };
 

@@ -80,7 +80,7 @@ blitzdb_status bzd_wait_queue_join(struct bzd_waiter *waiter) {
 enum key_state {
     KEY_IS_NOT_READY,
     KEY_IS_READY,
-    KEY_HAS_MOVED, /**< keyspaces were exchanged, so the watch is in the wrong place */
+    KEY_HAS_MOVED, /**< keyspaces were swapped, so the watch is in the wrong place */
 };
 
 /**
