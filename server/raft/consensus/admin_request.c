@@ -38,8 +38,9 @@ static bool has_timed_out(const struct bzs_member *member) {
 }
 
 /**
- * Advances a request to add a member. It invites the empty server until that server sends a join request (see
- * membership.c) and the change is committed.
+ * Advances a request to add a member. The leader sends the empty server a message at every heartbeat, which
+ * makes that server ask to join (see membership.c). The request is complete when the new configuration is
+ * committed.
  */
 static void add_member(struct bzs_member *member, bool is_heartbeat) {
     bool is_listed = bzs_membership_find(member, member->request.address) != NULL;
@@ -75,8 +76,9 @@ static void remove_member(struct bzs_member *member) {
 }
 
 /**
- * Returns the id of the ready voter with the highest match index, or 0 if there is none. If `wanted` is not
- * NULL, only that member is considered.
+ * Returns the id of the voter with the highest match index among those that are ready to lead and have
+ * replied since the current stage began, or 0 if there is none. If `wanted` is not NULL, only that member is
+ * considered.
  */
 static uint64_t choose_target(struct bzs_member *member, const struct raft_server *wanted) {
     const struct raft_configuration *members = bzs_member_configuration(member);
@@ -95,8 +97,8 @@ static uint64_t choose_target(struct bzs_member *member, const struct raft_serve
 
 /**
  * Transfers leadership (thesis, section 3.10). The leader pauses commands, waits until the target has the
- * whole log, and then has libraft send TimeoutNow. It gives up its lease permanently first, because the
- * target may ask for votes at any time after that.
+ * whole log, and then has libraft send TimeoutNow. Before that the leader gives up its lease for the rest of
+ * the term, because the target may ask for votes at any time after TimeoutNow.
  */
 static void transfer_to(struct bzs_member *member, uint64_t target) {
     uint64_t last = bzs_raft_log_last_index(member->log);
@@ -114,8 +116,9 @@ static void transfer_to(struct bzs_member *member, uint64_t target) {
 }
 
 /**
- * Begins the drain before a transfer if one is still needed, and returns true then. It moves `since_ms` to
- * the end of the drain. choose_target() needs an answer after that time, so it finds no member until then.
+ * Begins the drain (session/drain.h) that precedes a leadership transfer, and returns true. Returns false if
+ * no drain is needed or it has already begun. It sets `since_ms` to the end of the drain. This delays the
+ * transfer, because choose_target() accepts only members that have replied after that time.
  */
 static bool begin_drain(struct bzs_member *member) {
     const struct bzs_raft_status *raft_status = member->setup.raft_status;
@@ -144,7 +147,7 @@ static void transfer_leadership(struct bzs_member *member) {
 
 /**
  * Completes a leadership transfer request once its outcome is known. The transfer is complete when the new
- * leader has echoed a timestamp, which shows that it has a lease.
+ * leader has echoed one of this member's timestamps, which a leader does only while it has a lease.
  */
 static void await_new_leader(struct bzs_member *member) {
     const struct raft_server *wanted = bzs_membership_find(member, member->request.address);

@@ -6,8 +6,10 @@ uint64_t bzs_applied_position(const struct bzs_member *member) {
                : 0;
 }
 
-/* Advances a follower's commit index. If this log has the leader's entry at that index, it has all the
- * leader's earlier ones (thesis, section 3.5). */
+/*
+ * Advances a follower's commit index. If this log has the leader's entry at that index, it also has all the
+ * leader's earlier entries (thesis, section 3.5).
+ */
 void bzs_applied_receive_commit(struct bzs_member *member, const struct bzs_raft_message *message) {
     if (message->index > member->commit_index && message->index_term != 0 &&
         bzs_member_entry(member, message->index).term == message->index_term)

@@ -11,7 +11,7 @@
 #include "raft/storage/files.h"
 #include "raft/storage/single_files.h"
 
-/* The snapshot stands for two entries of the first term: the configuration, and then the data. */
+/* The snapshot replaces two imaginary log entries of the first term: the configuration, and then the data. */
 enum { FIRST_TERM = 1, CONFIGURATION_INDEX = 1, SNAPSHOT_INDEX = 2 };
 
 static const char DOING[] = "converting the single server's database";
@@ -110,7 +110,9 @@ void bzs_conversion_cancel(struct bzs_member *member) {
 
 /* ---- Publishing the snapshot and removing the single server's files ---- */
 
-/** Makes the staged snapshot the member's. The term comes first, because a snapshot must not be ahead of it.
+/**
+ * Publishes the staged snapshot as the member's Raft snapshot. The term is stored first, because a snapshot
+ * must never have a later term than the hard state.
  */
 static int adopt_snapshot(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
@@ -138,7 +140,10 @@ static bool finish(struct bzs_member *member) {
     return bzs_member_check(member, DOING, failure);
 }
 
-/** Finishes the conversion of an earlier process. The old files stay if their replacement is damaged. */
+/**
+ * Finishes a conversion that an earlier process has committed. The single server's files are kept if the Raft
+ * snapshot is damaged.
+ */
 static bool resume(struct bzs_member *member) {
     struct bzs_raft_snapshot snapshot;
     int failure = bzs_raft_snapshot_inspect_converted(&snapshot, member->setup.env, member->setup.dir);

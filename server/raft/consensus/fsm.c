@@ -7,7 +7,10 @@
 
 enum {
     READY_ENTRIES = 32,
-    /* Under load, a follower wakes its applying thread once in this time, or for this many entries. */
+    /*
+     * A follower applies entries in batches. It starts a batch at most once per APPLY_INTERVAL_MS, unless
+     * APPLY_ENTRIES entries or a whole chunk of bytes are waiting.
+     */
     APPLY_INTERVAL_MS = 4,
     APPLY_ENTRIES = READY_ENTRIES / 2,
     UNAPPLIED_CHUNKS_MAX = 256,
@@ -100,8 +103,8 @@ static void end_lead(struct bzs_member *member, blitzdb_status status) {
     member->is_db_leader = true;
     member->fsm.proposed = bzs_member_entry(member, member->fsm.applied).position;
     if (member->has_stepped_down) {
-        begin_role_epoch(member,
-                         BZS_ROLE_NONE); /* The database may have changed, for example by an expiry. */
+        /* The data may have changed while it was writable, for example by an expiry. */
+        begin_role_epoch(member, BZS_ROLE_NONE);
         return;
     }
     member->fsm.own_term = raft_current_term(&member->raft);
@@ -162,7 +165,10 @@ static void begin_work(struct bzs_member *member, enum bzs_fsm_task task) {
     bzs_member_begin_work(member, BZS_WORK_DATA);
 }
 
-/** Begins to change the format if that is needed. Returns true if it has begun. */
+/**
+ * Starts allowing or forbidding format 7 (upgrade.h) in the database, if the database does not have the
+ * wanted setting. Returns true if it has started that work.
+ */
 static bool change_format(struct bzs_member *member) {
     if (member->allows_partial_writes == member->wants_partial_writes)
         return false;
@@ -201,7 +207,8 @@ static void begin_load(struct bzs_member *member) {
 
 /**
  * Marks committed entries as applied if they need no work: configurations, and the member's own entries,
- * which are already in the data. Returns false if another leader has replaced one of its own entries.
+ * which it wrote as the leader and which are already in its data. Returns false if another leader has
+ * replaced one of the member's own entries.
  */
 static bool pass_own_entries(struct bzs_member *member) {
     struct bzs_fsm *fsm = &member->fsm;
@@ -284,7 +291,7 @@ bool bzs_fsm_is_ready(const struct bzs_member *member) {
 }
 
 bool bzs_fsm_is_overloaded(const struct bzs_member *member) {
-    /* The entries that are being applied do not count, so that one huge change holds nothing up. */
+    /* The entries that are being applied do not count, so that one huge change does not stop replication. */
     bool is_applying = bzs_member_is_working(member, BZS_WORK_DATA) && member->fsm_work.task == BZS_FSM_APPLY;
     uint64_t taken = member->fsm.applied + (is_applying ? member->fsm_work.entries.count : 0);
     return taken < member->commit_index && bzs_member_bytes_between(member, taken, member->commit_index) >

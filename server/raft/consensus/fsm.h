@@ -6,28 +6,34 @@
  * accepts writes before they are committed. Those writes cannot be rolled back, so a former leader whose
  * writes are not committed reloads its data.
  *
- * Every call that takes shard locks runs as ::BZS_WORK_DATA (fsm_work.h). So the data can be ahead of
- * `fsm.applied`, and the role of the database follows the member's role with a delay.
+ * Every call that takes shard locks runs as ::BZS_WORK_DATA (fsm_work.h). That work runs on another thread.
+ * So the data can be ahead of `fsm.applied`, and the database becomes writable or read-only some time after
+ * the member's role has changed.
  */
 #ifndef BLITZDB_SERVER_FSM_H
 #define BLITZDB_SERVER_FSM_H
 
 #include "raft/consensus/member_state.h"
 
-/** Ends the member's role epoch as leader, if it has one. The database becomes read-only soon after. */
+/**
+ * Ends the member's role epoch (raft_status.h) as leader, if it has one. The database becomes read-only soon
+ * after.
+ */
 void bzs_fsm_step_down(struct bzs_member *member);
 /**
- * Makes the database writable unless it is busy, and then begins a role epoch as leader. Every entry of the
- * log must have been applied.
+ * Starts making the database writable, unless other ::BZS_WORK_DATA is running. A role epoch as leader begins
+ * when that has finished. Every entry of the log must have been applied.
  */
 void bzs_fsm_lead(struct bzs_member *member);
 /** Starts dropping the data and loading the snapshot. No ::BZS_WORK_DATA may be running. */
 void bzs_fsm_reload(struct bzs_member *member);
-/** Begins to copy the next chunk of the leader's changes. `fsm.has_proposal` is set when that has ended. */
+/**
+ * Begins to copy the next chunk of the leader's changes. `fsm.has_proposal` is set when the copy is complete.
+ */
 void bzs_fsm_copy_proposal(struct bzs_member *member);
 /** Handles the end of ::BZS_WORK_DATA. */
 void bzs_fsm_collect(struct bzs_member *member);
-/** Begins the next work that the database needs. Returns when to call it again at the latest. */
+/** Begins the next work that the database needs. Returns the latest time at which it must be called again. */
 int64_t bzs_fsm_advance(struct bzs_member *member);
 /** Cancels the snapshot that is being written from this database. */
 void bzs_fsm_cancel_snapshot(struct bzs_member *member);

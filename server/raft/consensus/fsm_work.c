@@ -10,7 +10,9 @@ static blitzdb_status apply(blitzdb *db, const void *bytes, size_t size, uint64_
                                                                                              : status;
 }
 
-/** A barrier (a new leader's no-op entry) discards a frame of changes that an earlier leader left unfinished.
+/**
+ * Applies the selected entries to the database. A barrier (a new leader's no-op entry) discards any frame
+ * (batch of changes) that an earlier leader left unfinished.
  */
 static void apply_entries(struct bzs_member *member, struct bzs_fsm_work *work) {
     size_t offset = 0;

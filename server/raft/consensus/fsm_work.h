@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The calls of the database that wait for shard locks or take long. They run as ::BZS_WORK_DATA.
+ * @brief The database calls that may wait for shard locks or take a long time. They run as ::BZS_WORK_DATA.
  */
 #ifndef BLITZDB_SERVER_FSM_WORK_H
 #define BLITZDB_SERVER_FSM_WORK_H

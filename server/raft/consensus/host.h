@@ -49,8 +49,9 @@ struct bzs_member_host {
      */
     void (*notify)(void *user, bool is_progress_only);
     /**
-     * Asks the host to call bzs_member_work() once on another thread, and to tick after that. The previous
-     * work of this kind has ended, although its bzs_member_work() may still be about to return.
+     * Asks the host to call bzs_member_work() once on another thread, and to call bzs_member_tick() after
+     * that. The previous work of this kind has ended, although its bzs_member_work() may still be about to
+     * return.
      */
     void (*begin_work)(void *user, enum bzs_work kind);
     /** Returns true to delay the next proposal; the host then ticks again soon. May be NULL. */
@@ -67,9 +68,12 @@ struct bzs_member_host {
 struct bzs_member_setup {
     const blitzdb_env *env; /**< Every function must be set. */
     const char *dir;
-    /** A founder converts a single server's database that it finds here (conversion.h). It may be NULL. */
+    /**
+     * If this member founds a group, it converts a single server's database in this directory (conversion.h).
+     * It may be NULL.
+     */
     const char *single_dir;
-    blitzdb_options single_options; /**< The tuning with which that database is loaded. */
+    blitzdb_options single_options; /**< The options with which that database is loaded. */
     blitzdb *db;                    /**< Newly opened with ::BLITZDB_OPEN_CONSENSUS. */
     struct bzs_raft_status *raft_status;
     const struct bzs_member_host *host;
@@ -78,7 +82,8 @@ struct bzs_member_setup {
     /**
      * The addresses to which an empty member sends join requests. If its own address is among them, it is a
      * founder: the founders bootstrap a group once all of them are up and empty. A founder that starts empty
-     * later replaces the member that had its address. Any other member asks the contacts to add it.
+     * later replaces the member that had its address. An empty member that is not a founder asks these
+     * addresses to add it.
      */
     const char *contacts[BZS_MEMBERS_MAX];
     unsigned contact_count;
@@ -90,7 +95,7 @@ struct bzs_member_setup {
     uint32_t chunk_bytes; /**< The largest entry or snapshot chunk. 0 means the maximum, 1 MiB. */
     /** A snapshot is taken when the log is larger than both this size and the last snapshot. */
     uint64_t log_bytes;
-    struct bzs_raft_history *history; /**< It keeps old files for point-in-time recovery, and may be NULL. */
+    struct bzs_raft_history *history; /**< Keeps old files for point-in-time recovery. It may be NULL. */
 };
 
 #endif

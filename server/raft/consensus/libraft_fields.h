@@ -20,7 +20,10 @@ static inline const struct raft_configuration *bzs_libraft_committed_configurati
     return &raft->configuration_committed;
 }
 
-/** Returns the index of the committed configuration. A learner must have that entry before it may vote. */
+/**
+ * Returns the index of the committed configuration. A learner must have that entry before it is promoted to a
+ * voter.
+ */
 static inline raft_index bzs_libraft_committed_configuration_index(const struct raft *raft) {
     return raft->configuration_committed_index;
 }
@@ -53,8 +56,8 @@ static inline void bzs_libraft_disable_tracing(struct raft *raft) {
 
 /**
  * Sets this member's role in the latest configuration, which must list it, and returns the previous role.
- * libraft refuses to vote until the entry that promotes the member has arrived, which can leave a group
- * without a leader for ever.
+ * This is used to make a learner vote. libraft would refuse to vote until the entry that promotes the member
+ * has arrived, which can leave a group without a leader forever.
  */
 static inline int bzs_libraft_exchange_own_role(struct raft *raft, int role) {
     struct raft_server *server = raft->configuration.servers;

@@ -52,7 +52,10 @@ static bool start(struct raft *raft, raft_id id) {
     return has_started;
 }
 
-/** Passes the entry of an event to libraft, and checks that it comes back unchanged if `is_new` is set. */
+/**
+ * Passes an event with one entry to libraft. Returns true if libraft hands the entry back unchanged when
+ * `is_new` is set, and does not accept the entry otherwise.
+ */
 static bool offer(struct raft *raft, struct raft_event *event, struct raft_entry *entry, bool is_new) {
     struct raft_update update;
     void *batch = raft_malloc(8);

@@ -205,11 +205,17 @@ static int64_t election_due_ms(struct bzs_member *member) {
     if (!bzs_member_is_healthy(member) || bzs_member_is_elected(member) || member->fsm.is_loading ||
         bzs_member_is_installing(member) || !bzs_raft_log_is_hard_state_synced(member->log))
         return INT64_MAX;
-    /* An election takes one sync on the candidate and one on a voter. On slow disks it gets time for both. */
+    /*
+     * An election takes one sync on the candidate and one on a voter. The timeout is extended by that time,
+     * so that elections can finish on slow disks.
+     */
     int64_t syncs_ms = member->leader.id == 0 ? 2 * member->hard_state_sync_ms : 0;
     int64_t longest_ms = 3 * (int64_t)member->setup.election_ms;
     int64_t due_ms = (int64_t)raft_timeout(&member->raft) + (syncs_ms < longest_ms ? syncs_ms : longest_ms);
-    /* A candidate votes for itself, which a promise from before the restart also forbids. */
+    /*
+     * A candidate votes for itself, so it must also wait until a promise not to vote from before the restart
+     * has ended.
+     */
     return due_ms > member->old_promise_end_ms ? due_ms : member->old_promise_end_ms;
 }
 
@@ -224,9 +230,9 @@ static bool lingers(const struct bzs_member *member) {
 }
 
 /**
- * Does the work of an elected member. It first appends a no-op entry, the barrier, and accepts writes only
- * when the whole log is applied. By then its data has everything that any earlier leader acknowledged
- * (thesis, sections 3.6.2 and 6.4).
+ * Does the work of a member that has won the election. The member first appends a no-op entry, the barrier,
+ * and accepts writes only when the whole log is applied. By then its data has everything that any earlier
+ * leader acknowledged (thesis, sections 3.6.2 and 6.4).
  */
 static void lead(struct bzs_member *member) {
     uint64_t last = bzs_raft_log_last_index(member->log);
@@ -239,7 +245,10 @@ static void lead(struct bzs_member *member) {
         bzs_fsm_lead(member);
     }
     bool is_early = lingers(member);
-    /* Updating the status first lets replies go out while this thread sends the next entry. */
+    /*
+     * The status is updated before proposing, so that the workers can send the replies of committed writes
+     * while this thread sends the next entry.
+     */
     bzs_status_update(member);
     bzs_membership_promote(member);
     if (!is_early)
@@ -253,7 +262,10 @@ static void lead(struct bzs_member *member) {
  * which the next call is due.
  */
 static int64_t do_due_work(struct bzs_member *member, bool is_heartbeat) {
-    /* A read may need the oldest segment. */
+    /*
+     * The log is not compacted while ::BZS_WORK_READ runs, because that work may be reading the oldest
+     * segment.
+     */
     if (is_heartbeat && !member->has_failed && !bzs_member_is_working(member, BZS_WORK_READ))
         bzs_raft_log_compact(member->log, bzs_libraft_first_index(&member->raft));
     if (is_heartbeat && bzs_member_is_healthy(member))

@@ -56,8 +56,8 @@ void bzs_member_receive(struct bzs_member *member, const void *bytes, size_t siz
 int bzs_member_tick(struct bzs_member *member);
 
 /**
- * Returns true if the member could propose an entry now. If not, new writes have to wait for a message from a
- * peer or for the end of some work anyway, so the host need not schedule a tick for them.
+ * Returns true if the member could propose an entry now. If it could not, new writes have to wait for a
+ * message from a peer or for the end of some work anyway, so the host need not schedule a tick for them.
  */
 bool bzs_member_may_propose(const struct bzs_member *member);
 
@@ -73,7 +73,10 @@ void bzs_member_work(struct bzs_member *member, enum bzs_work kind);
  */
 void bzs_member_admin_request(struct bzs_member *member, enum bzs_admin_op op, const char *address);
 
-/** Makes bzs_member_work() abandon a conversion (conversion.h). No other call may follow but the close. */
+/**
+ * Makes bzs_member_work() abandon a conversion (conversion.h). Only bzs_member_close() may be called
+ * afterwards.
+ */
 void bzs_member_cancel_conversion(struct bzs_member *member);
 
 /** Asks the member to write a Raft snapshot soon. */

@@ -5,9 +5,10 @@
  *
  *     snapshot.metadata.index <= fsm.applied <= commit_index <= last index of the log
  *
- * Only the member's thread uses this state, except for the inputs and results of work. These belong to the
- * thread that does the work from bzs_member_begin_work() until bzs_member_collect_work(), so no lock is
- * needed. Work may also read `setup`, and `snapshot`, which is replaced only while no such work runs.
+ * Only the member's thread uses this state, except for the inputs and results of *work*, which is a task that
+ * the host runs on another thread (::bzs_work). These belong to the thread that does the work from
+ * bzs_member_begin_work() until bzs_member_collect_work(), so no lock is needed. Work may also read `setup`,
+ * and `snapshot`, which is replaced only while no such work runs.
  */
 #ifndef BLITZDB_SERVER_MEMBER_STATE_H
 #define BLITZDB_SERVER_MEMBER_STATE_H
@@ -18,7 +19,7 @@
 #include "raft/storage/raft_log_range.h"
 #include "raft/storage/raft_snapshot.h"
 
-/** Whether a follower can apply format 7; see upgrade.h. */
+/** Whether a follower's version can apply format 7 of the database log; see upgrade.h. */
 enum bzs_peer_version { BZS_PEER_UNKNOWN, BZS_PEER_OLD, BZS_PEER_UPGRADED };
 
 /** What this member has heard from one peer in the current term. */
@@ -30,12 +31,20 @@ struct bzs_peer_state {
     int64_t promised_ms;   /**< The peer will not vote for another candidate before this time. */
     uint64_t position;     /**< On a follower: the peer's position, as reported by the leader. */
     uint32_t silent_ms;    /**< On a follower: the time since the leader last heard from the peer. */
-    /** On the leader: the entries from `unsent` to before `unsent_end` wait to be sent to the peer. */
+    /**
+     * On the leader: the entries from `unsent` up to, but not including, `unsent_end` wait to be sent to the
+     * peer.
+     */
     uint64_t unsent, unsent_end;
-    /** On the leader: the peer waits for this range of the snapshot with this index, unless that is 0. */
+    /**
+     * On the leader: the peer has requested the bytes from `fetched_offset` to `fetched_end` of the snapshot
+     * with the index `fetched_index`. That index is 0 if there is no request.
+     */
     uint64_t fetched_index, fetched_offset, fetched_end;
-    /** The positions that the leader has last announced to a follower, and that it has reported; see
-     * applied.h. */
+    /**
+     * `announced` is the last committed position that the leader has announced to the follower. `applied` is
+     * the last position that the follower has reported as applied. See applied.h.
+     */
     uint64_t announced, applied;
     enum bzs_peer_version version;
     bool is_ready;
@@ -50,10 +59,11 @@ struct bzs_peer_state {
 struct bzs_fsm {
     bool is_loading; /**< The data has to be cleared, or the snapshot has to be loaded. */
     bool needs_clear;
-    bool has_proposal;     /**< ::BZS_FSM_PROPOSE has copied a chunk that is not in the log yet. */
-    bool awaits_snapshot;  /**< The next entry cannot be applied while a snapshot is being written. */
-    int64_t next_apply_ms; /**< A few small entries wait until this time, so that more are applied at once. */
-    uint64_t loaded;       /**< The bytes of the snapshot that have been loaded. */
+    bool has_proposal;    /**< ::BZS_FSM_PROPOSE has copied a chunk that is not in the log yet. */
+    bool awaits_snapshot; /**< The next entry cannot be applied while a snapshot is being written. */
+    /** Applying a few small entries is delayed until this time, so that they are batched. */
+    int64_t next_apply_ms;
+    uint64_t loaded; /**< The bytes of the snapshot that have been loaded. */
     uint64_t applied;
     /**
      * This member wrote the entries up to `own_last` as the leader of `own_term`. They were in its data
@@ -103,7 +113,8 @@ struct bzs_read_work {
 /** The stages of a pending snapshot. Each one names what ::BZS_WORK_SNAPSHOT does in it. */
 enum bzs_pending_snapshot_stage {
     BZS_PENDING_NONE,
-    BZS_PENDING_COUNTING,   /**< The last snapshot is still current, so only the write count is read. */
+    /** The last snapshot is still current, so only the database's write count is read. */
+    BZS_PENDING_COUNTING,
     BZS_PENDING_WRITING,    /**< The database is written to the file. */
     BZS_PENDING_COMPLETING, /**< The changes that were made during the writing are appended. */
     BZS_PENDING_FETCHING,   /**< The chunks of the leader's snapshot are appended. */
@@ -120,7 +131,8 @@ struct bzs_pending_snapshot {
     struct bzs_raft_log_range entries;
     struct bzs_fifo chunk;
     int error;
-    bool is_error_fatal; /**< The error concerns the log or the published snapshot. */
+    /** The error concerns the log or the published snapshot, so the member must fail. */
+    bool is_error_fatal;
     uint64_t begin, end; /**< The database positions at which the writing began and ended. */
     uint64_t writes;     /**< The database's write count when the snapshot began. */
 
@@ -130,7 +142,7 @@ struct bzs_pending_snapshot {
     /** The InstallSnapshot message. Its address and body are no longer valid. */
     struct bzs_raft_message install;
     char sender_address[BZS_MEMBER_ADDRESS_SIZE];
-    /** No local snapshot starts before this time, as the leader is sending one. */
+    /** No local snapshot starts before this time, because the leader is sending its snapshot. */
     int64_t install_until_ms;
     int64_t progress_ms;      /**< When a chunk was last requested, received or stored. */
     struct bzs_fifo received; /**< The chunks that wait to be stored. */
@@ -143,7 +155,7 @@ struct bzs_pending_snapshot {
 /** The timing of the flushes, compared with that of the commits; see slow_disk.h. */
 struct bzs_disk_timing {
     int64_t began_ms;                    /**< When the latest flush began. */
-    int64_t commit_sum_ms, commit_count; /**< The commits since then. */
+    int64_t commit_sum_ms, commit_count; /**< The total duration and the number of the commits since then. */
     uint64_t timed_index;                /**< The entry whose commit is being timed, or 0. */
     int64_t appended_ms;                 /**< When that entry was appended. */
     int64_t late_ms;                     /**< The total duration of the consecutive late flushes. */
@@ -180,7 +192,8 @@ struct bzs_member {
     struct bzs_fsm fsm;
     struct bzs_pending_snapshot pending;
     struct bzs_admin_request request;
-    struct bzs_admin_request next_request; /**< The host's request, while the member's own one is running. */
+    /** The host's request. It waits here until the current request is complete. */
+    struct bzs_admin_request next_request;
     _Atomic int work_states[BZS_WORK_KINDS]; /**< Each is a ::bzs_work_state. */
     struct bzs_fsm_work fsm_work;
     struct bzs_read_work read_work;
@@ -197,12 +210,16 @@ struct bzs_member {
     uint64_t origin_ms; /**< A random offset for timestamps, because the clock may restart after a reboot. */
     unsigned heartbeats;
     bool wants_snapshot;
-    bool
-        is_db_leader; /**< The database accepts writes. This outlasts the role until ::BZS_FSM_FOLLOW ends. */
+    /** The database accepts writes. This stays true after a step-down until ::BZS_FSM_FOLLOW has ended. */
+    bool is_db_leader;
     bool has_stepped_down; /**< The member has stepped down since the latest ::BZS_WORK_DATA began. */
-    /** The database should be allowed to log format 7, and it may be doing so; see upgrade.h. */
+    /**
+     * `wants_partial_writes` says that the database should be allowed to log format 7 (upgrade.h).
+     * `allows_partial_writes` says that the database currently may do so.
+     */
     bool wants_partial_writes, allows_partial_writes;
-    int64_t old_format_until_ms; /**< Format 7 stays forbidden until then, for a member that wants to join. */
+    /** Format 7 stays forbidden until this time, so that a 0.1.1 member can join. */
+    int64_t old_format_until_ms;
 
     /* These fields are used while the member is empty, which means that it has not joined a group yet. */
     uint64_t empty_ids[BZS_MEMBERS_MAX]; /**< The ids of the contacts. */
@@ -223,8 +240,10 @@ struct bzs_member {
     /* These fields are used while the member is the elected leader. */
     uint64_t barrier;    /**< The index of the no-op entry that begins its term, or 0 before there is one. */
     int64_t transfer_ms; /**< The time at which the member started a leadership transfer, or 0. */
-    uint64_t own_configuration_index; /**< The last configuration that it has appended in this term, or 0. */
-    unsigned read_turn; /**< The place in the configuration of the follower that got the last read. */
+    /** The index of the last configuration that it has appended in this term, or 0. */
+    uint64_t own_configuration_index;
+    /** The index in the configuration of the follower that ::BZS_WORK_READ served last. */
+    unsigned read_turn;
 
     char *body; /**< Points to ::BZS_ENTRY_SIZE_MAX bytes in `room`, after the space for a message header. */
     char room[];
@@ -271,7 +290,7 @@ static inline bool bzs_member_is_healthy(const struct bzs_member *member) {
     return !member->has_failed && !member->view.lacks_space;
 }
 
-/** Returns true from the begin of some work until its result has been collected. */
+/** Returns true if work of this kind has begun and its result has not been collected yet. */
 static inline bool bzs_member_is_working(const struct bzs_member *member, enum bzs_work kind) {
     return member->work_states[kind] != BZS_WORK_IDLE;
 }
@@ -286,7 +305,10 @@ static inline bool bzs_member_is_installing(const struct bzs_member *member) {
 
 /** Hands work to the host. Its inputs must be filled in. */
 void bzs_member_begin_work(struct bzs_member *member, enum bzs_work kind);
-/** Returns true once after the work has ended. Its inputs and results then belong to the caller again. */
+/**
+ * Returns true if work of this kind has ended, but only on the first call after that. The work's inputs and
+ * results then belong to the caller again.
+ */
 bool bzs_member_collect_work(struct bzs_member *member, enum bzs_work kind);
 /** Gives a buffer a size of `size` bytes, or of one chunk if that is less. Returns false if the member has
  * failed. */
@@ -312,7 +334,7 @@ bool bzs_member_check(struct bzs_member *member, const char *doing, int error);
  * index.
  */
 struct bzs_raft_entry bzs_member_entry(const struct bzs_member *member, uint64_t index);
-/** Returns about how many bytes the entries after `first` up to `last` take in the log. */
+/** Returns approximately how many bytes the entries after `first` up to `last` take in the log. */
 uint64_t bzs_member_bytes_between(const struct bzs_member *member, uint64_t first, uint64_t last);
 
 /** Returns the member with this id in a configuration, or NULL. */
@@ -325,8 +347,8 @@ struct bzs_peer_state *bzs_member_peer(struct bzs_member *member, uint64_t id);
 uint64_t bzs_member_match_index(const struct bzs_member *member, uint64_t id);
 
 /**
- * Returns the local time at which this member sent the timestamp that a message echoes. Returns 0 if the
- * member has not sent that timestamp since it started.
+ * Converts the timestamp that a message echoes back to the local time at which this member sent it. Returns 0
+ * if the message echoes nothing, or a timestamp from before this member started.
  */
 int64_t bzs_member_echoed_ms(const struct bzs_member *member, const struct bzs_raft_message *message);
 /** Fills in the sender's fields and sends a message. Its body must be in `member->body`. */

@@ -35,8 +35,9 @@ static void report_missing(struct bzs_member *member, const char *address) {
 /* ---- On a founder that converts a single server's database ---- */
 
 /**
- * Asks the other founders whether they are empty, and returns true if all have said so recently. A lone
- * founder listens for a while instead, because a group may already have a member at its address.
+ * Asks the other founders whether they are empty, and returns true if all have said so recently. A sole
+ * founder waits for a while instead, because an existing group may list a member at its address and would
+ * then contact it.
  */
 static bool are_other_founders_empty(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
@@ -70,7 +71,9 @@ static void receive_while_converting(struct bzs_member *member, const struct bzs
 
 /* ---- On an empty member ---- */
 
-/** Tells a converting founder that this member is empty, and forgets that the founder was ever empty itself.
+/**
+ * Tells a founder that is converting a database that this member is empty. It also clears any earlier record
+ * that the founder is empty, so that this member does not bootstrap a group.
  */
 static void answer_converting(struct bzs_member *member, const struct bzs_raft_message *question) {
     member->empty_contacts &= ~(1U << contact_at(&member->setup, question->address));
@@ -96,8 +99,8 @@ static void join_or_bootstrap(struct bzs_member *member) {
             report_missing(member, setup->contacts[i]);
     }
     /*
-     * A lone founder waits for messages before it bootstraps, because it may have lost the directory of a
-     * group that others have joined.
+     * A sole founder waits for a while before it bootstraps. It may have lost its directory after others
+     * joined its group, and in that case their leader will contact it.
      */
     if (bootstraps &&
         (setup->contact_count > 1 || !bzs_member_is_within(member, member->opened_ms, LISTEN_HEARTBEATS)))
@@ -228,8 +231,8 @@ bool bzs_membership_remove(struct bzs_member *member, uint64_t id) {
 
 /**
  * Removes the member whose address an empty server now uses. A join request proves that the old member is
- * gone only if the request was sent after the member was last heard. Otherwise the sender gets a new
- * timestamp to echo.
+ * gone only if the request was sent after the member was last heard. The timestamp that the request echoes
+ * shows this. If it is too old, the sender gets a new timestamp for its next request.
  */
 static void remove_predecessor(struct bzs_member *member, uint64_t id, const struct bzs_raft_message *join) {
     if (id == bzs_member_id(member))

@@ -26,8 +26,8 @@ void bzs_membership_receive_join(struct bzs_member *member, const struct bzs_raf
 /** On the leader: promotes a learner that has caught up. A read replica is never promoted. */
 void bzs_membership_promote(struct bzs_member *member);
 /**
- * Returns true once all founders have become voters. Until then an acknowledged write would be on too few
- * disks.
+ * Returns true once all founders have become voters. The leader accepts no writes before that, because they
+ * would be stored on too few disks.
  */
 bool bzs_membership_is_bootstrapped(struct bzs_member *member);
 

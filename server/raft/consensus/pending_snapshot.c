@@ -63,7 +63,7 @@ static void note_saved(struct bzs_member *member) {
 
 bool bzs_pending_snapshot_adopt(struct bzs_member *member) {
     struct bzs_raft_snapshot old = member->snapshot, *pending = &member->pending.snapshot;
-    /* Loading and the reading of a chunk use the old file. */
+    /* ::BZS_WORK_DATA and ::BZS_WORK_READ may be reading the old snapshot file, so they must end first. */
     if (!bzs_pending_snapshot_check(member, member->pending.error) ||
         bzs_member_is_working(member, BZS_WORK_DATA) || bzs_member_is_working(member, BZS_WORK_READ))
         return false;
@@ -117,7 +117,8 @@ static void finish(struct bzs_member *member) {
     struct raft_event event = {.type = RAFT_SNAPSHOT, .snapshot.trailing = trailing(member, index)};
     if (!bzs_pending_snapshot_adopt(member))
         return;
-    if (member->fsm.applied < index) /* A reload has begun with the old snapshot meanwhile. */
+    /* A reload from the old snapshot has begun meanwhile, and must restart from the new one. */
+    if (member->fsm.applied < index)
         bzs_fsm_reload(member);
     if (bzs_raft_describe_snapshot(member, &event.snapshot.metadata))
         (void)bzs_raft_step(member, &event, NULL);
@@ -135,7 +136,10 @@ static bool is_inside_frame(const struct bzs_member *member, uint64_t index) {
     return bzs_member_entry(member, skip_configurations(member, index)).kind == BZS_ENTRY_PART;
 }
 
-/** Begins to append the next applied entries, up to the end of the snapshot's window. */
+/**
+ * Begins to append the next applied entries to the snapshot file, up to the position `pending->end` at which
+ * the writing of the data ended.
+ */
 static void add_entries(struct bzs_member *member) {
     struct bzs_pending_snapshot *pending = &member->pending;
     uint64_t first = pending->index + 1, last = first;
@@ -157,8 +161,8 @@ static void add_entries(struct bzs_member *member) {
 /**
  * Appends the entries that were made while the snapshot was written. Writers are not stopped for a snapshot,
  * and there is no copy-on-write as in the thesis (section 5.1.1). A leader's snapshot may also contain
- * uncommitted changes, so it is published only when those changes are committed. It must not be ahead
- * of the synced log and hard state either.
+ * uncommitted changes, so it is published only when those changes are committed. The snapshot must not be
+ * ahead of the synced log and hard state either.
  */
 static void complete(struct bzs_member *member) {
     struct bzs_pending_snapshot *pending = &member->pending;
@@ -174,7 +178,8 @@ static void complete(struct bzs_member *member) {
                !bzs_member_is_working(member, BZS_WORK_DATA)) {
         /*
          * A database that fails to apply an entry empties itself, and the member learns that only when the
-         * work ends. So the snapshot could be empty while that work is running.
+         * work ends. So the snapshot is not published while ::BZS_WORK_DATA runs, because it might have been
+         * written from an emptied database.
          */
         fill_metadata(member, pending->index);
         bzs_pending_snapshot_begin_work(member, BZS_PENDING_PUBLISHING);

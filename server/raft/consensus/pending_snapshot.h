@@ -11,7 +11,10 @@
 
 #include "raft/consensus/member_state.h"
 
-/** The time for which a member waits for a follower that fetches a snapshot or catches up, or for a chunk. */
+/**
+ * How many heartbeat intervals the leader waits for a follower that is fetching a snapshot or catching up. A
+ * follower waits equally long for the next chunk.
+ */
 enum { BZS_CATCH_UP_HEARTBEATS = 4 * BZS_ELECTION_HEARTBEATS };
 
 /** Handles the end of the work on a snapshot that is not being fetched, and begins the next stage. */
@@ -20,7 +23,7 @@ void bzs_pending_snapshot_advance(struct bzs_member *member);
 void bzs_pending_snapshot_begin_work(struct bzs_member *member, enum bzs_pending_snapshot_stage stage);
 /**
  * Returns the errno for which an unfinished snapshot must be discarded, or 0. That includes ENOSPC while the
- * log has no room, because the log needs the snapshot's space.
+ * log has no room, because discarding the snapshot frees disk space for the log.
  */
 int bzs_pending_snapshot_error(const struct bzs_member *member);
 /**
@@ -28,7 +31,10 @@ int bzs_pending_snapshot_error(const struct bzs_member *member);
  * work on it may be running.
  */
 bool bzs_pending_snapshot_check(struct bzs_member *member, int error);
-/** Replaces the member's snapshot with the published one. Returns false if it has to wait or has failed. */
+/**
+ * Makes the member use the snapshot that has just been published on disk. Returns false if publishing has
+ * failed, or if running work still uses the old snapshot.
+ */
 bool bzs_pending_snapshot_adopt(struct bzs_member *member);
 /** On the leader: replies to a request for a chunk of its snapshot. */
 void bzs_pending_snapshot_send_chunk(struct bzs_member *member, const struct bzs_raft_message *fetch);

@@ -11,7 +11,7 @@
 enum {
     /* The longest time between two flushes of a leader whose followers form the quorum without it. */
     DEFER_MS = 10,
-    STALLED_COMMIT_MS = 3, /* Such a leader flushes when a commit has taken this long without it. */
+    STALLED_COMMIT_MS = 3, /* Such a leader also flushes when a commit has been pending for this long. */
     DEFERRED_BYTES_MAX = 256 << 10,
 };
 

@@ -23,8 +23,8 @@ void bzs_persist_now(struct bzs_member *member);
 /** Handles the end of a flush, and tells libraft which entries are synced. */
 void bzs_persist_collect(struct bzs_member *member);
 /**
- * Begins a flush if one is needed. A member whose disk is full tries only at a heartbeat. Returns when to
- * call it again at the latest.
+ * Begins a flush if one is needed. A member whose disk is full tries only at a heartbeat. Returns the latest
+ * time at which it must be called again.
  */
 int64_t bzs_persist_begin(struct bzs_member *member, bool is_heartbeat);
 

@@ -8,7 +8,10 @@
 
 enum {
     CHUNKS_IN_FLIGHT = 4,
-    /* The followers can commit without the leader's disk. This limits what it then keeps in memory. */
+    /*
+     * The followers can commit entries before the leader has synced them. This limits how many chunks of such
+     * entries the leader keeps in memory.
+     */
     UNSYNCED_CHUNKS_MAX = 64,
 };
 

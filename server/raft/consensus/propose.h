@@ -11,7 +11,7 @@
 bool bzs_propose_is_possible(const struct bzs_member *member);
 /**
  * Appends the database's new changes to the log, which sends them to the followers. The chunks of a large
- * frame are copied as ::BZS_WORK_DATA, and appended by a later call.
+ * frame (batch of changes) are copied as ::BZS_WORK_DATA, and appended by a later call.
  */
 void bzs_propose(struct bzs_member *member);
 

@@ -55,7 +55,7 @@ static void *heap_realloc(void *data, void *memory, size_t size) {
 }
 
 static void install(void) {
-    /* The aligned functions are left out. Only libraft's own storage needs them. */
+    /* The functions for aligned allocation are left out, because only libraft's own storage needs them. */
     static struct raft_heap heap;
     heap = (struct raft_heap){
         .malloc = heap_malloc, .free = heap_free, .calloc = heap_calloc, .realloc = heap_realloc};

@@ -18,8 +18,10 @@ enum { BZS_RAFT_HEADER_SIZE_MAX = 4 + 13 * 8 + BZS_MEMBER_ADDRESS_SIZE };
 enum bzs_raft_message_kind {
     /** AppendEntries with the one entry after `index`, or with none as a heartbeat. */
     BZS_RAFT_APPEND_ENTRIES = 1,
-    /** The follower has all entries up to `index`, or it lacks the entry `rejected`. It has applied
-       `position`. */
+    /**
+     * The follower has all entries up to `index`, or it lacks the entry `rejected`. It has applied the log up
+     * to `position`.
+     */
     BZS_RAFT_APPEND_ENTRIES_RESULT,
     /** RequestVote, or a pre-vote request. The candidate's log ends at `index`. */
     BZS_RAFT_REQUEST_VOTE,
@@ -35,8 +37,8 @@ enum bzs_raft_message_kind {
      * `position`. Version 0.1.1 neither sets nor reads `position`.
      */
     BZS_RAFT_FETCH_CHUNK,
-    BZS_RAFT_SNAPSHOT_CHUNK, /**< The chunk at `offset`. The next one follows if it begins before `position`.
-                              */
+    /** The chunk at `offset`. The next chunk follows without a request if it begins before `position`. */
+    BZS_RAFT_SNAPSHOT_CHUNK,
     BZS_RAFT_TERM,    /**< Announces that the group exists and gives its current term, and nothing else. */
     BZS_RAFT_JOIN,    /**< An empty member asks to join. */
     BZS_RAFT_REMOVED, /**< The receiver is not in the leader's configuration. */
@@ -44,8 +46,8 @@ enum bzs_raft_message_kind {
     BZS_RAFT_PEER_STATUS,
     /**
      * The sender wants to found a group on a single server's data (conversion.h). An empty member replies
-     * with a join request, and any other member with its term. `group_id` is not 0, so 0.1.1 sees an
-     * invitation.
+     * with a join request, and any other member with its term. `group_id` is not 0, so that an empty 0.1.1
+     * member treats the message as coming from a group and also replies with a join request.
      */
     BZS_RAFT_CONVERTING = 32,
     BZS_RAFT_COMMITTED, /**< The entry at `index` is committed, and a client waits until it is applied. */
@@ -60,8 +62,8 @@ enum {
     BZS_RAFT_GRANTED = 4,    /**< The vote is granted. */
     BZS_RAFT_READY = 8,      /**< The sender's data is up to date. */
     BZS_RAFT_FORWARDED = 16, /**< A follower has forwarded this join request. */
-    BZS_RAFT_UPGRADED = 32,  /**< The sender can apply format 7; see upgrade.h. */
-    BZS_RAFT_RAISED = 64,    /**< The sender may hold changes in format 7. */
+    BZS_RAFT_UPGRADED = 32,  /**< The sender can apply format 7 of the database log; see upgrade.h. */
+    BZS_RAFT_RAISED = 64,    /**< The sender's files may hold changes in format 7; see upgrade.h. */
 };
 
 /** A decoded message. Fields that its kind does not use are 0. */

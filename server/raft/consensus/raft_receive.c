@@ -10,7 +10,7 @@
 #include "raft/consensus/snapshot_fetch.h"
 #include "raft/consensus/upgrade.h"
 
-/* From this version of RequestVote on, libraft tells a pre-vote from an election. */
+/* This is the first version of libraft's RequestVote that distinguishes a pre-vote from an election. */
 enum { VOTE_VERSION = 2 };
 
 static void step(struct bzs_member *member, const struct bzs_raft_message *message, struct raft_message rpc,
@@ -34,7 +34,10 @@ static void note_heard(struct bzs_member *member, struct bzs_peer_state *peer_st
 
 /* ---- From the leader ---- */
 
-/** Records who the leader is, so that clients can be redirected. This sends no promise to the leader. */
+/**
+ * Records which member is the leader, so that clients can be redirected. This function sends no reply, so it
+ * does not extend the leader's lease.
+ */
 static void note_leader(struct bzs_member *member, const struct bzs_raft_message *message) {
     if (member->leader.id != message->from) {
         snprintf(member->leader_address, sizeof(member->leader_address), "%s", message->address);
@@ -156,7 +159,7 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
     if (message->rejected == 0 && message->index > match)
         follower->matched_ms = member->now_ms;
     if (is_below_match)
-        return; /* A later result has overtaken this one. */
+        return; /* This result is stale, because a later one has already arrived. */
     step(member, message,
          (struct raft_message){.type = RAFT_APPEND_ENTRIES_RESULT, .append_entries_result = result}, NULL);
 }
@@ -166,8 +169,9 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
 /**
  * Returns true if this member must ignore a RequestVote or pre-vote, because this member is the leader or has
  * heard from a leader within the election timeout (thesis, section 4.2.3). The leader's lease depends on this
- * rule. A member that has just started may have given the promise before its restart. A leadership transfer
- * is exempt, because the old leader has given up its lease.
+ * rule. A member that has just started also ignores such requests for a while, because it may have promised a
+ * leader not to vote before its restart. A leadership transfer is exempt, because the old leader has given up
+ * its lease.
  */
 static bool has_promised_not_to_vote(struct bzs_member *member, const struct bzs_raft_message *vote_request) {
     return (vote_request->flags & BZS_RAFT_TRANSFER) == 0 &&

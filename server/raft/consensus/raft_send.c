@@ -4,18 +4,24 @@
 #include "raft/consensus/fsm.h"
 #include "raft/consensus/replicate.h"
 
-/* A follower promises not to vote for this part of the election timeout. The rest is for clock drift. */
+/*
+ * A follower tells the leader that it will not vote for this percentage of the election timeout. It really
+ * waits for the whole timeout, and the difference allows for clock drift.
+ */
 enum { PROMISE_PERCENT = 80 };
 
 /**
  * Builds the result of AppendEntries. The result also renews the leader's lease: the follower promises not to
- * vote for `promise_ms`. That promise does not depend on the term, but an acknowledgement does. So nothing is
- * acknowledged until the term is synced.
+ * vote for `promise_ms`. That promise is valid in any term. An acknowledgement of entries is safe only once
+ * the current term is on disk, so until then the result acknowledges no entry.
  */
 static struct bzs_raft_message make_append_entries_result(const struct bzs_member *member,
                                                           const struct raft_append_entries_result *result) {
     bool is_early = result->rejected == 0 && !bzs_raft_log_is_hard_state_synced(member->log);
-    /* A ready member may be promoted or made the leader; see also read_replica.h. */
+    /*
+     * The leader promotes a member or transfers leadership to it only if it reports that it is ready. A read
+     * replica never does; see read_replica.h.
+     */
     bool is_ready =
         bzs_fsm_is_ready(member) && !member->setup.is_replica && !member->setup.raft_status->prepares_stop;
     return (struct bzs_raft_message){.kind = BZS_RAFT_APPEND_ENTRIES_RESULT,
@@ -42,8 +48,8 @@ static struct bzs_raft_message make_install_snapshot(struct bzs_member *member) 
 }
 
 /**
- * Converts any message except AppendEntries: its result, RequestVote and its result, InstallSnapshot or
- * TimeoutNow.
+ * Converts any message of libraft except AppendEntries. The other kinds are the result of AppendEntries,
+ * RequestVote and its result, InstallSnapshot and TimeoutNow.
  */
 static struct bzs_raft_message make_message(struct bzs_member *member, const struct raft_message *rpc) {
     const struct raft_request_vote *vote_request = &rpc->request_vote;
@@ -88,7 +94,7 @@ static bool is_vote(const struct bzs_raft_message *message) {
 
 static void hold_vote(struct bzs_member *member, const char *address, struct bzs_raft_message message) {
     if (member->held_vote_count == BZS_MEMBERS_MAX)
-        return; /* Only duplicated requests fill the array. */
+        return; /* The array can be full only if requests were duplicated, so this vote can be dropped. */
     struct bzs_held_vote *held = &member->held_votes[member->held_vote_count++];
     held->message = message;
     snprintf(held->address, sizeof(held->address), "%s", address);

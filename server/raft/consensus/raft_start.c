@@ -8,7 +8,10 @@
 
 enum { UNACKNOWLEDGED_ENTRIES_MAX = 4096 };
 
-/** Describes an entry for libraft, which reads the payload only of a configuration. */
+/**
+ * Converts a log entry for libraft. The payload is included only for a configuration, because libraft reads
+ * no other payload.
+ */
 static bool load_entry(struct bzs_member *member, uint64_t index, void *batch, struct raft_entry *entry_out) {
     struct bzs_raft_entry entry = bzs_member_entry(member, index);
     const char *bytes = entry.kind == BZS_ENTRY_CONFIGURATION ? bzs_raft_log_peek(member->log, index) : NULL;
@@ -21,7 +24,10 @@ static bool load_entry(struct bzs_member *member, uint64_t index, void *batch, s
 static bool step_start(struct bzs_member *member, struct bzs_hard_state hard_state) {
     uint64_t first = bzs_raft_log_first_index(member->log);
     unsigned count = (unsigned)(bzs_raft_log_last_index(member->log) + 1 - first);
-    /* This array is too large for the reserve of raft_heap.h. */
+    /*
+     * This array uses calloc() instead of raft_calloc(), because it may not fit into the emergency reserve of
+     * raft_heap.h.
+     */
     struct raft_entry *entries = count > 0 ? calloc(count, sizeof(*entries)) : NULL;
     if (count > 0 && entries == NULL)
         return bzs_member_check(member, "starting", ENOMEM);
@@ -30,7 +36,8 @@ static bool step_start(struct bzs_member *member, struct bzs_hard_state hard_sta
     struct raft_event event = {.time = (raft_time)member->now_ms,
                                .type = RAFT_START,
                                .start = {hard_state.term, hard_state.vote, NULL, first, entries, count}};
-    struct raft_update update; /* The update can be ignored: a lone voter's heartbeats are sent again. */
+    /* The update is ignored. At most it holds a sole voter's heartbeats, which are sent again. */
+    struct raft_update update;
     for (unsigned i = 0; i < count && load_entry(member, first + i, batch, &entries[i]); i++)
         continue;
     if (member->snapshot.metadata.index > 0 && bzs_raft_describe_snapshot(member, &snapshot))
@@ -88,7 +95,10 @@ static int append_lone_configuration(struct bzs_member *member, struct bzs_hard_
     return error;
 }
 
-/* The new group id keeps out the members of the previous group, whose logs may differ. */
+/*
+ * The new group gets a new random id, so that it ignores the members of any previous group, whose logs may
+ * differ.
+ */
 bool bzs_raft_bootstrap(struct bzs_member *member) {
     if (bzs_member_is_working(member, BZS_WORK_LOG))
         return false; /* The founder tries again at its next heartbeat. */

@@ -33,8 +33,8 @@ bool bzs_raft_status_await_applied(struct bzs_raft_status *raft_status, uint64_t
     pthread_mutex_lock(&raft_status->mutex);
     bool is_new = position > raft_status->awaited_position, is_committed = position <= raft_status->committed;
     /*
-     * The leader announces its whole committed log. Recording that position saves the other clients of the
-     * same commit from waking the Raft thread again.
+     * The leader will announce its whole committed log, so that position is recorded. Other clients that wait
+     * for the same commit then need not wake the Raft thread again.
      */
     if (is_new)
         raft_status->awaited_position = is_committed ? raft_status->committed : position;

@@ -34,8 +34,8 @@
 enum { BZS_MEMBERS_MAX = 9, BZS_MEMBER_ADDRESS_SIZE = 272 };
 
 /**
- * The role of a member towards commands that use data. It can lag behind the Raft state: an elected member
- * has no role until it has applied its whole log.
+ * The role of a member, which decides whether commands may use its data. It can lag behind the Raft state: an
+ * elected member has no role until it has applied its whole log.
  */
 enum bzs_role {
     BZS_ROLE_NONE,     /**< The data must not be read. */
@@ -81,9 +81,12 @@ struct bzs_group_view {
     int64_t snapshot_unix_ms;    /**< When the last snapshot was written, or 0 if none was since the start. */
     /** A follower has every write that the leader had acknowledged by this time. */
     int64_t current_ms;
-    int64_t sync_ms; /**< The duration of the last sync of the Raft log, or of the running one if that is
-                        longer. */
-    /** As the leader, this member found its disk much slower than its followers', and it is still slow. */
+    /** The duration of the last sync of the Raft log, or of the running sync if that is longer. */
+    int64_t sync_ms;
+    /**
+     * While this member was the leader, it found its disk much slower than its followers' disks, and the disk
+     * is still slow.
+     */
     bool is_disk_slow;
     /** The leader has removed this member, and `leader_id` serves only to redirect clients. */
     bool is_removed;
@@ -103,23 +106,32 @@ struct bzs_raft_status {
     _Atomic int role; /**< A ::bzs_role. */
     /** When the leader's lease ends, or the follower's lag reaches its limit. */
     _Atomic int64_t fresh_until_ms;
-    _Atomic(blitzdb *) filled; /**< A follower's database, once changes have been applied to it. */
+    /** A follower's database once changes have been applied to it, or else NULL. */
+    _Atomic(blitzdb *) filled;
     /** The highest position that WAIT has waited for. It is changed only under the mutex. */
     _Atomic uint64_t awaited_position;
     /** The member has been elected, and the group accepts no writes until it has applied its whole log. */
     _Atomic bool is_taking_over;
-    /** A client has used this member as a job queue. The host sets this, and it is never cleared. */
+    /**
+     * A client has used this member as a job queue (session/drain.h). The host sets this, and it is never
+     * cleared.
+     */
     _Atomic bool has_consumers;
-    /** The leader hands out no jobs, because it is about to transfer leadership; see session/drain.h. */
+    /**
+     * The leader postpones blocking pops, because it is about to transfer leadership; see session/drain.h.
+     */
     _Atomic bool is_draining;
-    /** The host is going to stop, so the member hands out no jobs and is no target for a transfer. */
+    /**
+     * The server is about to stop, so this member postpones blocking pops, and leadership must not be
+     * transferred to it.
+     */
     _Atomic bool prepares_stop;
     /** Guards the fields below. No other lock is taken while it is held. */
     pthread_mutex_t mutex;
     uint64_t leader_epoch, committed; /**< The last role epoch as leader, and the position committed in it. */
     /** A client waits for more replicas, so the host is notified when a follower advances. */
     bool counts_replicas;
-    /** A client has requested a snapshot, and the member does not know yet. */
+    /** A client has requested a snapshot, and the member's thread has not received the request yet. */
     bool save_is_requested;
     struct bzs_group_view view;
 };
@@ -138,13 +150,19 @@ struct bzs_commit_progress {
  */
 static inline bool bzs_raft_status_is_fresh(const struct bzs_raft_status *raft_status, uint64_t role_epoch,
                                             int64_t now_ms) {
-    /* A follower's database that runs out of memory empties itself before the role epoch ends. */
+    /*
+     * A follower's database that runs out of memory empties itself before the role epoch ends. Its position
+     * is then 0, so that is checked too.
+     */
     blitzdb *filled = raft_status->filled;
     return (filled == NULL || blitzdb_changes_position(filled) != 0) &&
            now_ms < raft_status->fresh_until_ms && role_epoch == raft_status->role_epoch;
 }
 
-/** Returns the time that consumers get to record their jobs before a member closes their connections. */
+/**
+ * Returns the duration of a drain: the time that the consumers of a job queue get to record their jobs before
+ * a member closes their connections (session/drain.h).
+ */
 static inline int64_t bzs_drain_ms(int64_t election_ms) {
     return election_ms / 2;
 }
@@ -160,7 +178,8 @@ struct bzs_commit_progress bzs_raft_status_progress(struct bzs_raft_status *raft
                                                     uint64_t position);
 /**
  * Notes that a client waits until other members have applied a position (applied.h). Returns true if the
- * member has to be ticked for that, which is not the case while the position still awaits its commit.
+ * caller must wake the member's thread. That is not needed if the position is not committed yet, because the
+ * commit wakes the thread.
  */
 bool bzs_raft_status_await_applied(struct bzs_raft_status *raft_status, uint64_t position);
 /**

@@ -10,7 +10,10 @@ static bool check(struct bzs_member *member, int result) {
 }
 
 struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void *bytes, void *batch) {
-    /* libraft only reads the bytes. It frees nothing but the batch, so they need not be inside the batch. */
+    /*
+     * libraft only reads the bytes, so removing `const` is safe. It frees only `batch`, so the bytes need not
+     * be part of that allocation.
+     */
     union {
         const void *given;
         void *taken;
@@ -23,8 +26,8 @@ struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void
 
 /**
  * Stores the entry that libraft has accepted, which replaces any conflicting entries (thesis, section 3.5).
- * The member fails rather than replace a committed entry. If `entry` is NULL, libraft has made a barrier
- * itself.
+ * The member fails rather than replace a committed entry. If `entry` is NULL, libraft has created a barrier
+ * (a new leader's no-op entry) itself.
  */
 static void store_entry(struct bzs_member *member, const struct raft_update *update,
                         const struct bzs_raft_entry *entry) {
@@ -85,7 +88,10 @@ static void handle_update(struct bzs_member *member, const struct raft_update *u
         bzs_raft_send(member, &update->messages.batch[i]);
 }
 
-/** Returns the batch that libraft leaves to us if it has not accepted the entry of an event, or NULL. */
+/**
+ * Returns the `batch` allocation that the caller must free because libraft has not accepted the entry of an
+ * event, or NULL if there is none.
+ */
 static void *unclaimed_batch(const struct raft_event *event, bool has_stepped) {
     if (event->type == RAFT_SUBMIT)
         return event->submit.entries->batch;

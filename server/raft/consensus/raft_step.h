@@ -17,8 +17,8 @@
 bool bzs_raft_step(struct bzs_member *member, struct raft_event *event, const struct bzs_raft_entry *entry);
 /**
  * Converts an entry to libraft's type. The result borrows `bytes`. libraft requires a `batch` from
- * raft_malloc(). It frees the batch of a received entry that it does not need, and bzs_raft_step() frees an
- * accepted one.
+ * raft_malloc(). It frees the batch of a received entry that it does not need, and bzs_raft_step() frees the
+ * batch of an accepted entry.
  */
 struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void *bytes, void *batch);
 /** On the elected member: appends an entry to the log and sends AppendEntries to the followers. */

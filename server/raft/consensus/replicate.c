@@ -49,7 +49,10 @@ static struct bzs_raft_message make_heartbeat(struct bzs_member *member,
                                      .commit_index = member->commit_index};
 }
 
-/** Returns true if entries wait for a follower. It forgets them if they have been compacted meanwhile. */
+/**
+ * Returns true if entries wait to be sent to a follower. If they have been compacted meanwhile, it drops them
+ * from the follower's state and returns false.
+ */
 static bool has_unsent(const struct bzs_member *member, struct bzs_peer_state *follower) {
     if (follower->unsent < follower->unsent_end &&
         (follower->unsent < bzs_raft_log_first_index(member->log) ||
@@ -63,7 +66,10 @@ static bool is_matched(const struct bzs_member *member, uint64_t match) {
     return match > 0 && match + 1 >= bzs_raft_log_first_index(member->log);
 }
 
-/** Returns true if the follower's next entry may be sent now. This bounds what the follower has to sync. */
+/**
+ * Returns true if the follower's next entry may be sent now. This limits the bytes that the follower has not
+ * acknowledged yet.
+ */
 static bool may_send(const struct bzs_member *member, struct bzs_peer_state *follower) {
     if (!has_unsent(member, follower) || follower->unsent > bzs_replicate_last_sendable(member))
         return false;

@@ -3,30 +3,31 @@
  * @brief Sends entries and snapshot chunks from the leader to its followers.
  *
  * libraft decides which entries a follower gets. An entry that cannot be sent yet waits here, and the
- * follower gets a heartbeat instead. An entry waits while ::BZS_WORK_READ reads it from its file, while it is
- * after bzs_replicate_last_sendable(), and while the follower has several chunks to acknowledge.
+ * follower gets a heartbeat instead. An entry waits while ::BZS_WORK_READ reads it from its file, while its
+ * index is above bzs_replicate_last_sendable(), and while the follower has not acknowledged several chunks of
+ * earlier entries.
  */
 #ifndef BLITZDB_SERVER_REPLICATE_H
 #define BLITZDB_SERVER_REPLICATE_H
 
 #include "raft/consensus/member_state.h"
 
-/** Carries out an AppendEntries of libraft (thesis, section 3.5). */
+/** Sends the AppendEntries that libraft has asked for (thesis, section 3.5). */
 void bzs_replicate_append_entries(struct bzs_member *member, const struct raft_message *rpc);
 /** Notes a follower's request for a chunk of the snapshot. Returns false if there is no such chunk. */
 bool bzs_replicate_request_chunk(struct bzs_member *member, const struct bzs_raft_message *fetch);
-/** Handles the end of a read. */
+/** Handles the end of ::BZS_WORK_READ, and sends the snapshot chunk if one was read. */
 void bzs_replicate_collect(struct bzs_member *member);
 /** Sends the entries that have become ready, and begins the next read. Returns true if more may be ready. */
 bool bzs_replicate_advance(struct bzs_member *member);
-/** Performs the read, as ::BZS_WORK_READ. */
+/** Reads entries or a snapshot chunk from disk for a follower. It runs as ::BZS_WORK_READ. */
 void bzs_replicate_work(struct bzs_member *member);
 
 /**
  * Returns the last index that the leader may send. It usually sends entries before it has synced them
  * (thesis, section 10.2.1). But a lone voter elects itself again in the same term after a restart, so it must
- * not lose an entry that it has sent. Until a new configuration is synced, the one on disk may have a lone
- * voter.
+ * not lose an entry that it has sent. A lone voter therefore sends only synced entries. So does a leader
+ * whose latest configuration is not synced yet, because the configuration on disk may have a lone voter.
  */
 uint64_t bzs_replicate_last_sendable(const struct bzs_member *member);
 

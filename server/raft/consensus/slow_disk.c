@@ -6,10 +6,13 @@
 enum {
     LATE_HEARTBEATS = 2,
     LATE_FACTOR = 4,
-    /* These are the total durations of consecutive late flushes after which the leader acts. */
+    /*
+     * The leader logs a warning, and later transfers leadership, when consecutive late flushes add up to
+     * these durations.
+     */
     REPORT_HEARTBEATS = 2 * BZS_ELECTION_HEARTBEATS,
     HAND_OVER_HEARTBEATS = 6 * BZS_ELECTION_HEARTBEATS,
-    /* After one flush of this duration, the leader steps down even if it cannot hand over. */
+    /* If a single flush takes this long, the leader steps down even if it cannot transfer leadership. */
     HUNG_HEARTBEATS = 12 * BZS_ELECTION_HEARTBEATS,
 };
 
@@ -24,7 +27,10 @@ static bool is_late(struct bzs_member *member) {
            member->commit_index > bzs_raft_log_synced_index(member->log);
 }
 
-/** Times one commit after the other, from the append of an entry until the commit index reaches it. */
+/**
+ * Measures the commit latency, from the append of an entry until the commit index reaches it. One entry is
+ * timed at a time.
+ */
 static void time_commits(struct bzs_member *member) {
     struct bzs_disk_timing *disk = &member->disk;
     uint64_t last = bzs_raft_log_last_index(member->log);
@@ -82,7 +88,7 @@ static void hand_over(struct bzs_member *member) {
 
 /**
  * Steps down without a successor. A leadership transfer needs a follower with all changes, but the leader
- * holds some back when its backlog is full or a configuration is not synced.
+ * stops replicating when it has too many unsynced entries or an unsynced configuration.
  */
 static void abandon(struct bzs_member *member) {
     report(member);

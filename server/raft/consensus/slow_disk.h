@@ -1,10 +1,12 @@
 /**
  * @file
- * @brief Notices that the leader's disk is much slower than its followers' disks, and then hands over.
+ * @brief Notices that the leader's disk is much slower than its followers' disks, and then transfers
+ * leadership.
  *
- * A flush is *late* if it takes a fifth of the election timeout, and four times as long as the commits that
- * the followers made without it. Disks that are all slow make the commits slow too, so their flushes are not
- * late. Neither are those of a leader that the quorum needs, because another leader would need it as well.
+ * A flush is *late* if it takes at least a fifth of the election timeout, and at least four times as long as
+ * the average commit that the followers completed meanwhile. Disks that are all slow make the commits slow
+ * too, so their flushes are not late. If the followers form no quorum without the leader, its flushes are not
+ * late either, because a new leader would have to wait for the same disk.
  */
 #ifndef BLITZDB_SERVER_SLOW_DISK_H
 #define BLITZDB_SERVER_SLOW_DISK_H
@@ -13,7 +15,10 @@
 
 /** Notes that a flush begins. */
 void bzs_slow_disk_begin_flush(struct bzs_member *member);
-/** Judges a flush that has been written. It is called before the log counts its entries as synced. */
+/**
+ * Records whether the flush that has just been written was late. Call it before the log counts the flush's
+ * entries as synced.
+ */
 void bzs_slow_disk_end_flush(struct bzs_member *member);
 /** Times the commits and the running flush, and gives up the leadership if the flushes stay late. */
 void bzs_slow_disk_advance(struct bzs_member *member);

@@ -37,7 +37,8 @@ static void request_chunks(struct bzs_member *member, unsigned count) {
 
 /**
  * Returns the number of chunks for the next batch. A distant follower needs large batches. But heartbeats
- * wait behind a batch, so the number is halved when a batch has taken an election timeout.
+ * share the link and are delayed by a batch, so the number is halved when a batch has taken an election
+ * timeout.
  */
 static unsigned next_batch_chunks(const struct bzs_member *member) {
     const unsigned count = member->pending.batch_chunks;
@@ -128,7 +129,10 @@ static void continue_fetch(struct bzs_member *member, bool has_stored) {
         request_chunks(member, next_batch_chunks(member));
     if (!is_complete && pending->received.size > 0)
         store_received(member);
-    /* A candidate could be elected before the log is replaced. The snapshot's term must be on disk first. */
+    /*
+     * Only a follower publishes the snapshot, because a candidate could be elected before its log is
+     * replaced. The hard state must be synced too, so that the snapshot's term is on disk first.
+     */
     if (is_complete && raft_state(&member->raft) == RAFT_FOLLOWER &&
         bzs_raft_log_is_hard_state_synced(member->log))
         bzs_pending_snapshot_begin_work(member, BZS_PENDING_PUBLISHING);

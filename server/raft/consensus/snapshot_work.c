@@ -13,7 +13,10 @@ static void count_writes(struct bzs_pending_snapshot *pending, blitzdb *db) {
         pending->writes = stats.writes;
 }
 
-/** Appends to the pending snapshot. On a full disk it removes history to make room. */
+/**
+ * Appends to the pending snapshot. On a full disk it removes old files of point-in-time recovery to make
+ * room.
+ */
 static int append(struct bzs_member *member, const void *bytes, size_t size) {
     int error;
     do

@@ -93,7 +93,10 @@ static uint64_t leader_of(const struct bzs_member *member) {
                                                                                           : 0;
 }
 
-/** Crosses out the founders that are in the configuration now, and returns how many are left. */
+/**
+ * Clears the bits of `missing_founders` for the founders that are now in the configuration, and returns how
+ * many are still missing.
+ */
 static unsigned count_missing_founders(struct bzs_member *member) {
     const struct raft_configuration *members = bzs_member_configuration(member);
     unsigned count = 0;
@@ -148,7 +151,10 @@ void bzs_status_update(struct bzs_member *member) {
     int64_t until_ms = fresh_until_ms(member), before_ms = raft_status->fresh_until_ms;
     pthread_mutex_lock(&raft_status->mutex);
     unsigned changes = describe(member);
-    /* The lease is renewed. Commands may be waiting for that if it had expired or was about to. */
+    /*
+     * The lease has been renewed. If it had expired or was about to, commands may be waiting, so the host is
+     * notified.
+     */
     if (until_ms > before_ms && before_ms < member->now_ms + member->setup.election_ms / 2)
         changes |= OTHER;
     if (bzs_member_leads(member) && raft_status->committed != view->applied) {

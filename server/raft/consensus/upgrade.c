@@ -15,14 +15,18 @@ static void raise_directory(struct bzs_member *member) {
     if (bzs_raft_log_is_raised(member->log))
         return;
     bzs_raft_log_raise(member->log);
-    /* The flush that stores such a record stores the mark first. */
+    /*
+     * No sync is needed here, because a flush writes the hard state, which holds this mark, before any
+     * entries.
+     */
     bzs_member_say(member, false,
                    "the group now logs partial writes: its members need version 0.1.2 or later");
 }
 
 /**
- * Returns false if a member rules out format 7. A raised group holds back only while an old member is
- * running. A read replica has joined as 0.1.2 or later, so the group need not hear from it.
+ * Returns false if this follower prevents the use of format 7. Once the group is raised, only a running 0.1.1
+ * member prevents it. A read replica need not have replied, because only version 0.1.2 and later can join in
+ * that role.
  */
 static bool can_apply(struct bzs_member *member, const struct raft_server *server) {
     const struct bzs_peer_state *follower = bzs_member_peer(member, server->id);
@@ -61,7 +65,10 @@ bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_raft_message 
     if (is_upgraded(join))
         return true;
     if (!bzs_raft_log_is_raised(member->log)) {
-        /* Format 7 is forbidden first, so that no write can use it after the check. The sender asks again. */
+        /*
+         * Format 7 is forbidden first, so that no write can use it after the check. If the database has not
+         * applied that yet, the request is refused for now, and the sender repeats it.
+         */
         member->wants_partial_writes = false;
         member->old_format_until_ms = member->now_ms + member->setup.election_ms;
         if (member->allows_partial_writes)

@@ -1,11 +1,13 @@
 /**
  * @file
- * @brief Rolling upgrades: decides when the leader may log format 7, which version 0.1.1 cannot apply.
+ * @brief Rolling upgrades: decides when the leader's database may use format 7 of its log
+ * (::BLITZDB_FORMAT_PARTIAL_WRITES), which version 0.1.1 cannot apply.
  *
  * Every message says whether its sender can apply format 7. The leader allows the format only while all
  * listed members have said so in its term and still reply. With the first record that needs the format, the
- * group is *raised* for good: each member marks its directory before it stores such a record, so that 0.1.1
- * refuses the directory. A raised group no longer waits for members that are down, and adds no 0.1.1 member.
+ * group is permanently *raised* to that format: each member marks its directory before it stores such a
+ * record, so that 0.1.1 refuses the directory. A raised group no longer waits for members that are down, and
+ * adds no 0.1.1 member.
  */
 #ifndef BLITZDB_SERVER_UPGRADE_H
 #define BLITZDB_SERVER_UPGRADE_H

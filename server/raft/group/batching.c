@@ -22,7 +22,10 @@ bool bzs_batching_lingers(struct bzs_batching *batching, int64_t now_ns) {
     if (now_ns < batching->until_ns && batching->arrived < batching->awaited)
         return true;
     batching->until_ns = 0;
-    /* This store comes first, so that a client that has not woken the member is part of this proposal. */
+    /*
+     * `awaited` is cleared before `arrived` is read. A client that saw the old value and so did not wake the
+     * member is then certain to be counted in this proposal.
+     */
     batching->awaited = 0;
     batching->in_flight = batching->arrived - batching->proposed;
     batching->proposed += batching->in_flight;

@@ -15,7 +15,10 @@
 #include <stdint.h>
 
 enum {
-    /** The leader does not linger if the answered and the waiting clients add up to fewer than this. */
+    /**
+     * The leader does not linger if the clients that it has just replied to and the waiting clients are fewer
+     * than this in total.
+     */
     BZS_BATCHING_MIN = 16,
     BZS_BATCHING_LINGER_MS = 1 /**< The leader lingers for at most this long. */
 };

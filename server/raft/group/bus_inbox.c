@@ -6,7 +6,10 @@
 #include "jobs/job_pool.h"
 #include "telemetry/messages.h"
 
-/* One message counts as half of the limit at most, so that a huge one leaves room for those after it. */
+/*
+ * The limit for waiting messages. One message counts as at most half of it, so that a huge message leaves
+ * room for later ones.
+ */
 enum { WAITING_BYTES_MAX = 256 << 20 };
 
 struct delivery {

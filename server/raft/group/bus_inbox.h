@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Delivers received bus messages in order, without making the Raft thread copy large ones.
+ * @brief Delivers received bus messages (messages outside Raft; see group.h) in order, without making the
+ * Raft thread copy large ones.
  *
  * A small message is delivered at once. A large one goes to a job, and so does every message that arrives
  * before the job has caught up. Messages are lost if too many wait. Only the Raft thread calls these
@@ -18,7 +19,9 @@
 struct bzs_job_pool;
 struct bzs_messages;
 
-/** An inbox. Its last two fields begin as zeros. It owns nothing once ::BZS_JOB_BUS has been stopped. */
+/**
+ * An inbox. Its last two fields must start as zero. It needs no cleanup once ::BZS_JOB_BUS has been stopped.
+ */
 struct bzs_bus_inbox {
     struct bzs_job_pool *jobs;
     const struct bzs_messages *messages;
@@ -28,10 +31,10 @@ struct bzs_bus_inbox {
     bool is_dropping;
 };
 
-/** Delivers a small message, or queues a copy if others are waiting. */
+/** Delivers a small message, or queues a copy if earlier messages are still waiting. */
 void bzs_bus_inbox_receive(struct bzs_bus_inbox *inbox, const char *from, uint8_t kind,
                            struct bzs_slice message);
-/** Queues a message, and takes over its memory unless it is lost. */
+/** Queues a message, and takes over its memory unless the message has to be dropped. */
 void bzs_bus_inbox_take(struct bzs_bus_inbox *inbox, const char *from, uint8_t kind,
                         struct bzs_input *message);
 

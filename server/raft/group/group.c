@@ -215,7 +215,7 @@ static void drain_mailbox(struct bzs_group_thread *group) {
 
 /**
  * Returns true if the member's thread may sleep. While the member waits for its followers, writers need not
- * wake it, because the followers' replies will.
+ * wake it, because the followers' replies will wake it.
  */
 static bool may_sleep(struct bzs_group_thread *group) {
     return !bzs_member_may_propose(group->member) || atomic_exchange(&group->wake_state, ASLEEP) != NOTIFIED;
@@ -236,7 +236,10 @@ static void *run(void *argument) {
     int due_ms = 0;
     while (due_ms >= 0 && !group->stops) {
         bzs_links_wait(group->links, due_ms > 0 && may_sleep(group) ? due_ms : 0);
-        /* The exchange also reads, which makes the writers' changes visible. */
+        /*
+         * An exchange is used instead of a store because it also reads the state. That synchronizes with the
+         * writers, and makes their changes visible to this thread.
+         */
         (void)atomic_exchange(&group->wake_state, BUSY);
         bzs_links_serve(group->links, bzs_clock_ms(CLOCK_MONOTONIC));
         if (group->has_mail)
@@ -297,8 +300,8 @@ void bzs_group_send_bus(struct bzs_group_thread *group, const char *address, enu
 }
 
 /**
- * Fills in the address of a request. An existing member is found by its client address alone, so any group
- * port will do for it.
+ * Fills in the address of a request. An existing member is found by its client address alone, so a
+ * placeholder is used if its group port is omitted.
  */
 static const char *address_request(const struct bzs_group_thread *group, struct request *request,
                                    const char *address) {

@@ -71,11 +71,16 @@ const char *bzs_group_address(const struct bzs_group_thread *group);
  */
 void bzs_group_propose(struct bzs_group_thread *group, unsigned clients);
 
-/** Makes the member find out at once when the others have applied a position, because a client waits for it.
+/**
+ * Makes the leader ask its followers to report as soon as they have applied a position, because a client is
+ * waiting for that (raft/consensus/applied.h).
  */
 void bzs_group_await_applied(struct bzs_group_thread *group, uint64_t position);
 
-/** Reports the earliest time that the member can restore, or 0, and the size of its old files. */
+/**
+ * Reports the earliest time that point-in-time recovery can restore, or 0, and the size of the old files that
+ * are kept for it.
+ */
 void bzs_group_history(const struct bzs_group_thread *group, int64_t *since_ms_out, uint64_t *bytes_out);
 
 /** Asks the member to write a Raft snapshot soon. */

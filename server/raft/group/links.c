@@ -16,8 +16,8 @@ enum {
     RECONNECT_MS = 50,          /* The pause between two connection attempts. */
     RESOLVE_INTERVAL_MS = 1000, /* The shortest time between two lookups of a host name. */
     /*
-     * The least time allowed for a handshake or a TCP acknowledgement. Connecting gets a quarter of the
-     * timeout.
+     * The minimum timeout for a handshake or a TCP acknowledgement. The timeout for connecting is a quarter
+     * of that timeout.
      */
     TIMEOUT_MIN_MS = 2000,
     /*
@@ -47,7 +47,8 @@ struct link {
     struct bzs_targets targets;
     unsigned tried; /**< The number of targets tried in this attempt. */
     int64_t resolve_ms;
-    const char *last_error; /**< The error that was logged last. The pointer is only compared. */
+    /** The error that was logged last, so that it is not repeated. Only the pointer is compared. */
+    const char *last_error;
 };
 
 struct bzs_links {
@@ -280,7 +281,7 @@ static void accept_links(struct bzs_links *links, struct bzs_socket *socket) {
         begin_handshake(links, link);
         limit_unauthenticated(links);
     }
-    /* Rearming the port reports the remaining incoming connections again. */
+    /* More connections may be waiting. Rearming the edge-triggered socket makes epoll report them again. */
     (void)watch_port(links, EPOLL_CTL_MOD, socket);
 }
 
@@ -323,7 +324,10 @@ static void expire_links(struct bzs_links *links) {
     }
 }
 
-/** Passes a tunnel link on, because the clients' traffic must not delay Raft messages. */
+/**
+ * Hands a tunnel link, which carries forwarded clients, over to the server. It leaves this thread so that the
+ * clients' traffic cannot delay Raft messages.
+ */
 static void release_link(struct bzs_links *links, struct link *link) {
     if (links->context.adopt != NULL &&
         watch(links, EPOLL_CTL_DEL, link->connection.stream.fd, (struct epoll_event){0}))
@@ -370,8 +374,8 @@ void bzs_links_wait(struct bzs_links *links, int timeout_ms) {
         timeout_ms = (int)(links->due_ms - links->now_ms);
     links->event_count = epoll_wait(links->epoll_fd, links->events, EVENTS_MAX, timeout_ms);
     /*
-     * The wait was interrupted, as after the process was suspended. Waiting messages must be read before a
-     * peer is treated as silent.
+     * The wait was interrupted, for example because the process was suspended and resumed. Poll again, so
+     * that waiting messages are read before any peer is treated as silent.
      */
     if (links->event_count < 0)
         links->event_count = epoll_wait(links->epoll_fd, links->events, EVENTS_MAX, 0);

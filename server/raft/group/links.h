@@ -14,8 +14,8 @@
 struct bzs_links;
 
 /**
- * Listens on `group-port`. Returns NULL and sets errno on failure. EADDRINUSE stands for any problem with the
- * port, and the details are in the server's log.
+ * Listens on `group-port`. Returns NULL and sets errno on failure. Any problem with the port is reported as
+ * EADDRINUSE, and the details are in the server's log.
  */
 struct bzs_links *bzs_links_open(const struct bzs_peer_context *context);
 /** Closes all links. NULL is allowed. */

@@ -34,7 +34,7 @@ void bzs_peer_connection_end(struct bzs_peer_connection *connection) {
     bzs_input_deinit(&connection->message);
 }
 
-/* ---- Receiving. Each step reports the bytes that it has used, or none if it needs more. ---- */
+/* ---- Receiving. Each step reports the number of bytes that it has used, or 0 if it needs more. ---- */
 
 static const char *receive_hello(struct bzs_peer_connection *connection, const char *bytes, size_t size,
                                  size_t *used_out) {

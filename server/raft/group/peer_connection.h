@@ -25,16 +25,23 @@ struct bzs_peer_context {
     void *user;
     /** Returns the first message of a new outgoing link, or NULL. The callback is optional. */
     struct bzs_send_item *(*greet)(void *user, const char *address);
-    /** Takes over an incoming connection that carries tunnels, or leaves it to be closed. It may be NULL. */
+    /**
+     * Takes over an incoming connection that carries tunnels (net/tunnel_link.h). If the callback does not
+     * take the connection, it is closed. The callback is optional.
+     */
     void (*adopt)(void *user, struct bzs_peer_connection *connection);
-    /** Learns that an incoming link of this member has ended. It may be NULL. */
+    /** Called when an incoming link has ended. The callback is optional. */
     void (*lose)(void *user, const char *from);
-    /** If set, it receives the bus messages of several frames, and may take over their memory. */
+    /**
+     * If this callback is set, it receives the bus messages that span several frames instead of `receive`,
+     * and may take over their memory.
+     */
     void (*receive_large)(void *user, const char *from, uint8_t kind, struct bzs_input *message);
 };
 
 /**
- * A connection. Before it begins, it is zeroed except for a plain stream and, if it is outgoing, the address.
+ * A connection. Before bzs_peer_connection_begin(), it must be zeroed except for `stream`, which uses the
+ * plain transport, and for the `address` of an outgoing connection.
  */
 struct bzs_peer_connection {
     const struct bzs_peer_context *context;
@@ -42,7 +49,7 @@ struct bzs_peer_connection {
     char address[BZS_ADDRESS_TEXT_SIZE]; /**< The peer's address. */
     bool has_hello;                      /**< The peer's hello has arrived. */
     bool is_open;                        /**< The peer's proof has been verified. */
-    bool carries_tunnels;                /**< It is a tunnel link, on which both sides send frames. */
+    bool carries_tunnels; /**< This is a tunnel link (net/tunnel_link.h), on which both sides send frames. */
     struct bzs_wire wire;
     struct bzs_input input, output;
     struct bzs_input message; /**< The frames received so far of an incomplete message. */

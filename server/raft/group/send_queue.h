@@ -9,8 +9,7 @@
 
 #include "base/slice.h"
 
-/** The kinds of a Raft message and of a tunnel link's frames. All others are bus messages (::bzs_bus_kind).
- */
+/** The message kinds for Raft and for tunnel links. All other kinds are bus messages (::bzs_bus_kind). */
 enum { BZS_SEND_RAFT = 0, BZS_SEND_TUNNEL = 0x7F };
 
 /** A message and its destination, in one block from malloc(). */

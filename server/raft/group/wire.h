@@ -16,8 +16,8 @@
  * encrypted and followed by a tag. The cipher is ChaCha20-Poly1305 (RFC 8439), with the 4 header bytes as
  * additional data and the frame number as the nonce.
  *
- * Version 2 adds tunnel links (net/tunnel_link.h), on which the called side sends frames too. It numbers them
- * separately, and the ninth byte of their nonce is 1.
+ * Version 2 adds tunnel links (net/tunnel_link.h), on which the called side sends frames too. Its frames are
+ * numbered separately, and the ninth byte of their nonce is 1.
  *
  * There is no forward secrecy: anyone who learns the secret can decrypt traffic that was recorded earlier.
  */

@@ -84,8 +84,8 @@ uint32_t bzs_file_format(const uint8_t *header) {
 
 int bzs_file_check_preamble(const uint8_t *header, size_t size, const char *magic, uint32_t newest) {
     uint32_t format = bzs_file_format(header);
-    if (memcmp(header, magic, MAGIC_SIZE) != 0 ||
-        __builtin_parity(format) == 0) /* Every format version has an odd number of bits set. */
+    /* Valid format versions have an odd number of bits set, so one flipped bit shows as damage. */
+    if (memcmp(header, magic, MAGIC_SIZE) != 0 || __builtin_parity(format) == 0)
         return EBADMSG;
     if (format > newest)
         return EPROTONOSUPPORT;

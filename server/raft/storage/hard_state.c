@@ -56,7 +56,9 @@ int bzs_hard_state_open(struct bzs_hard_state_file *state_file, const blitzdb_en
     failure = read_copy(state_file, env, 0);
     if (failure == EBADMSG)
         return read_copy(state_file, env, 1);
-    /* A torn write of a new format number can leave any number, so the format is newer only if both say so.
+    /*
+     * A torn write can leave any value in the format number. So the file counts as being of a newer format
+     * only if the second copy cannot be read either.
      */
     if (failure == EPROTONOSUPPORT)
         return read_copy(state_file, env, 1) == 0 ? 0 : failure;

@@ -16,25 +16,30 @@
 /** The name of the file. */
 #define BZS_HARD_STATE_NAME "ballot"
 
-/** The identity of a member, its current term, and whom it voted for. All fields are 0 in a new directory. */
+/**
+ * The identity of a member, its current term, and the id of the member that it voted for. All fields are 0 in
+ * a new directory.
+ */
 struct bzs_hard_state {
     uint64_t id, group_id;
     uint64_t term, vote;
 };
 
-/** The open file, and the contents that the next store writes. */
+/** The open file, and the contents that the next bzs_hard_state_store() writes. */
 struct bzs_hard_state_file {
     blitzdb_file *file;
-    unsigned older_copy; /**< This copy may be stale or damaged, so it is written first. */
+    unsigned older_copy; /**< The number of the copy that may be stale or damaged, and so is written first. */
     struct bzs_hard_state hard_state;
     uint64_t salt;  /**< Seeds the record checksums, so that no stored value can be mistaken for a record. */
     uint64_t first; /**< The index of the first entry of the log. */
     /**
-     * `begin` is the LSN of the oldest segment, and `limit` is the LSN of the newest segment plus 1. They are
-     * equal if there is no segment.
+     * `begin` is the LSN (log sequence number; see raft_log_state.h) of the oldest segment, and `limit` is
+     * the LSN of the newest segment plus 1. They are equal if there is no segment.
      */
     uint64_t begin, limit;
-    /** See bzs_raft_log_promise_ms(). It is a trailer after each copy, which version 0.1.1 ignores. */
+    /**
+     * See bzs_raft_log_promise_ms(). It is stored in a trailer after each copy, which version 0.1.1 ignores.
+     */
     uint32_t promise_ms;
     bool is_raised; /**< See bzs_raft_log_is_raised(). */
 };

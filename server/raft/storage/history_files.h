@@ -4,8 +4,8 @@
  * them.
  *
  * Old segments of the Raft log keep their names. An old Raft snapshot is `image-` and the index of its last
- * entry. The file `times-` and such an index holds the marks that were made while that snapshot was current.
- * The functions return 0 or an errno.
+ * entry. The file `times-` and such an index holds the time marks (::bzs_history_mark) that were made while
+ * that snapshot was current. The functions return 0 or an errno.
  */
 #ifndef BLITZDB_SERVER_HISTORY_FILES_H
 #define BLITZDB_SERVER_HISTORY_FILES_H
@@ -33,7 +33,10 @@ struct bzs_file_path bzs_history_path(const char *dir, enum bzs_history_file kin
 /** Lists the files of one kind. The caller frees `numbers`, even after a failure. */
 int bzs_history_list(const blitzdb_env *env, const char *dir, enum bzs_history_file kind,
                      struct bzs_history_listing *listing_out);
-/** Finds the segment from which the log holds every entry after `index`. Returns ENOENT if there is none. */
+/**
+ * Finds the newest segment from which the log holds every entry after `index`, and returns its position in
+ * `segments`. Returns ENOENT if there is none.
+ */
 int bzs_history_find_segment(const blitzdb_env *env, const char *dir,
                              const struct bzs_history_listing *segments, uint64_t index, size_t *place_out);
 

@@ -13,7 +13,10 @@
 
 enum { CHUNK_BYTES = 64 << 10 };
 
-/** The last entry of a snapshot. It is zeroed for the empty database. */
+/**
+ * A base from which recovery can start, identified by the last entry of its snapshot. A zeroed base is the
+ * empty database.
+ */
 struct base {
     uint64_t index, term;
 };
@@ -23,9 +26,11 @@ struct history {
     const blitzdb_env *env;
     struct bzs_file_path dir;
     uint64_t salt;
-    struct bzs_raft_snapshot current; /**< It stays open, because a running member may replace it. */
-    struct bzs_fifo bases, positions; /**< Each has an element for each base. */
-    struct bzs_fifo marks, points; /**< The indexes of the marks ascend. The points have all their times. */
+    /** The current snapshot. It is kept open, because a running member may replace the file. */
+    struct bzs_raft_snapshot current;
+    struct bzs_fifo bases, positions; /**< The bases, and the database position of each. */
+    /** `marks` has only the marks that raise the index. `points` has the time and position of every mark. */
+    struct bzs_fifo marks, points;
 };
 
 static struct base base_at(const struct history *history, size_t number) {
@@ -74,22 +79,25 @@ static int read_record(struct cursor *cursor, struct bzs_record *record_out, con
     return failure == EBADMSG ? ENODATA : failure;
 }
 
-/* ---- Passing on the committed entries. ECANCELED means that the receiver wants no more. ---- */
+/* ---- Passing on the committed entries. ECANCELED means that the callback wants no more. ---- */
 
 /** A record that has replaced the entries from its index on. */
 struct replacement {
     uint64_t lsn, index;
 };
 
-/** The scout reads ahead to the next entry that is proven to be committed. The reader then follows it. */
+/**
+ * The state of a replay, which uses two cursors. `scout` reads ahead to the next entry that is known to be
+ * committed. `reader` then passes on the entries up to there, and skips those that were replaced.
+ */
 struct replay {
     const struct history *history;
     blitzdb_changes_fn fn;
     void *user;
     struct cursor scout, reader;
-    struct bzs_fifo replacements; /**< Those between the reader and the scout. */
+    struct bzs_fifo replacements; /**< The replacements between `reader` and `scout`. */
     size_t next_base;
-    uint64_t passed; /**< The index of the last entry that the receiver has. */
+    uint64_t passed; /**< The index of the last entry that was passed to the callback. */
 };
 
 static int compare_with_mark(const void *key, const void *element) {
@@ -279,7 +287,9 @@ static int find_bases(struct history *history, bool has_first_times) {
     return failure == 0 && current != 0 ? add_base(history, &history->current.metadata) : failure;
 }
 
-/** Orders the marks. A member that has restarted learns only gradually what it already knew to be committed.
+/**
+ * Keeps only the marks that raise the index, and makes a point for the time of every mark. A later mark can
+ * have a lower index, because a restarted member has to learn the commit index again.
  */
 static int order_marks(struct history *history) {
     struct bzs_history_mark *marks = (void *)history->marks.memory, highest = {0};

@@ -2,9 +2,10 @@
  * @file
  * @brief Presents the files of a member as a ::blitzdb_history_source. It neither locks nor changes them.
  *
- * The Raft log does not say which of its entries are committed. Marks and snapshots do, because each names
- * the index and term of a committed entry. A log that has this entry also has the right entries before it
- * (Ongaro's thesis, section 3.5). The source passes on only the entries that are proven in this way.
+ * The Raft log does not say which of its entries are committed. Time marks (history_files.h) and snapshots
+ * do, because each names the index and term of a committed entry. A log that has this entry also has the
+ * right entries before it (Ongaro's thesis, section 3.5). The source passes on only the entries that are
+ * proven in this way.
  */
 #ifndef BLITZDB_SERVER_HISTORY_SOURCE_H
 #define BLITZDB_SERVER_HISTORY_SOURCE_H

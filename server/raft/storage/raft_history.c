@@ -21,7 +21,10 @@ bool bzs_raft_history_is_kept(const struct bzs_raft_history *history) {
     return history != NULL && (*history->seconds != 0 || *history->bytes != 0);
 }
 
-/* The environment has no hard links. A member keeps history only in a server, where the files are real. */
+/*
+ * This calls link() directly, because ::blitzdb_env has no hard links. That is safe because only a real
+ * server keeps history, and the simulation does not.
+ */
 void bzs_raft_history_keep_snapshot(const struct bzs_raft_history *history, uint64_t index) {
     if (!bzs_raft_history_is_kept(history) || index == 0)
         return;
@@ -32,11 +35,11 @@ void bzs_raft_history_keep_snapshot(const struct bzs_raft_history *history, uint
 
 /* ---- Pruning. The caller holds the mutex. ---- */
 
-/** A base, and what it takes to keep the history from this base on. */
+/** A base, and the disk space that is needed to keep the history from this base on. */
 struct base {
     uint64_t index, snapshot_bytes, segment_bytes;
     size_t first_segment;
-    int64_t since_ms;    /**< It is 0 if unknown. */
+    int64_t since_ms;    /**< The earliest time that can be restored from this base, or 0 if unknown. */
     int64_t replaced_ms; /**< The time from which the next base can be restored, or 0 if unknown. */
 };
 
@@ -85,13 +88,14 @@ static int step_back(const struct bzs_raft_history *history, const struct survey
     base->index = index;
     base->snapshot_bytes += size_of(history, BZS_HISTORY_SNAPSHOT, index);
     const int64_t since_ms = first_mark_ms(history, index, base->since_ms);
-    if (since_ms <= base->since_ms) /* Otherwise the clock was set back, so the newer base's time is used. */
+    /* If this is false, the clock was set back, and `replaced_ms` keeps the newer base's value. */
+    if (since_ms <= base->since_ms)
         base->replaced_ms = base->since_ms;
     base->since_ms = since_ms;
     return add_segments(history, survey, base);
 }
 
-/** Returns the time at which the age limit no longer needs a base. */
+/** Returns the time from which `history-seconds` no longer requires a base to be kept. */
 static int64_t expiry_ms(const struct bzs_raft_history *history, const struct base *base) {
     const int64_t seconds = history->pruned.seconds;
     if (seconds == 0 || base->replaced_ms == 0 || seconds > (INT64_MAX - base->replaced_ms) / 1000)

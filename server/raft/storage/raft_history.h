@@ -4,8 +4,9 @@
  * entries were committed.
  *
  * It follows the rules of blitzdb_set_history(). A *base* is a Raft snapshot, or the empty database before
- * the first entry. Files are removed from the oldest base on, and a base goes before its segments. Any thread
- * may call these functions. Those that the log and the snapshots call accept NULL, which keeps no history.
+ * the first entry. The oldest base is removed first, and a base is removed before the segments that follow
+ * it. Any thread may call these functions. The functions that the Raft log and the snapshot code call accept
+ * a NULL history, and then keep nothing.
  */
 #ifndef BLITZDB_SERVER_RAFT_HISTORY_H
 #define BLITZDB_SERVER_RAFT_HISTORY_H
@@ -16,7 +17,7 @@
 
 #include "raft/storage/history_files.h"
 
-/** What decides which files are needed. */
+/** The settings and positions that determine which files must be kept. */
 struct bzs_history_state {
     int64_t seconds, bytes;
     uint64_t snapshot_index, log_begin;
@@ -48,14 +49,18 @@ void bzs_raft_history_deinit(struct bzs_raft_history *history);
 
 /** Returns true if the settings ask for old files to be kept. */
 bool bzs_raft_history_is_kept(const struct bzs_raft_history *history);
-/** Gives the current Raft snapshot a second name, before a new one replaces it. A failure loses that base. */
+/**
+ * Keeps the current Raft snapshot under a second name (a hard link), before a new snapshot replaces it. If
+ * that fails, recovery cannot start from this snapshot.
+ */
 void bzs_raft_history_keep_snapshot(const struct bzs_raft_history *history, uint64_t index);
 /** Removes the oldest base because the disk is full. Returns false if there was nothing to remove. */
 bool bzs_raft_history_make_room(struct bzs_raft_history *history);
 
 /**
- * Writes a mark if the member has advanced, and removes the files beyond the limits. The time of `committed`
- * is ignored. Returns true if history was removed for a full disk since the last call.
+ * Writes a time mark (history_files.h) if `committed` or the snapshot is new, and removes the files beyond
+ * the limits. The time of `committed` is ignored. Returns true if history was removed for a full disk since
+ * the last call.
  */
 bool bzs_raft_history_maintain(struct bzs_raft_history *history, uint64_t snapshot_index,
                                struct bzs_history_mark committed);

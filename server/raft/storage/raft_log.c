@@ -64,7 +64,10 @@ uint64_t bzs_raft_log_synced_index(const struct bzs_raft_log *log) {
     return low;
 }
 
-/** Returns the slot of the configuration at an offset. The payload follows the slot, so it is not aligned. */
+/**
+ * Returns a copy of the slot at an offset in `configurations`. It is copied because slots and payloads
+ * alternate there, so a slot may be unaligned.
+ */
 static struct bzs_raft_log_slot configuration_at(const struct bzs_raft_log *log, size_t offset) {
     struct bzs_raft_log_slot slot;
     memcpy(&slot, bzs_fifo_at(&log->configurations, offset), sizeof slot);
@@ -109,7 +112,10 @@ int bzs_raft_log_index_segment(struct bzs_raft_log *log) {
     return bzs_fifo_push(log->env, &log->segments, &log->flushed, sizeof log->flushed);
 }
 
-/** Makes room in the tail. The memory from which a flush is being written stays where it is. */
+/**
+ * Makes room in the tail. If a flush is writing from the tail's memory, that memory is kept and the tail
+ * moves to a new block.
+ */
 static int reserve_tail(struct bzs_raft_log *log, size_t size) {
     struct bzs_fifo *tail = &log->tail, larger = {0};
     if (!log->is_flushing || log->old_tail != NULL || tail->size == 0 ||
@@ -131,7 +137,10 @@ int bzs_raft_log_append(struct bzs_raft_log *log, uint64_t index, struct bzs_raf
     /* The record is written only after everything before `sealed` is durable. */
     struct bzs_record record = {entry, index, log->sealed};
     size_t size = BZS_RECORD_HEADER_SIZE + (size_t)entry.size;
-    /* The running flush and the next one may each begin a segment, and a flush never allocates. */
+    /*
+     * Reserve room for two more segments here, because the running flush and the next one may each begin a
+     * segment, and a flush must not allocate.
+     */
     if (bzs_fifo_reserve(log->env, &log->segments, 2 * sizeof lsn) != 0 || reserve_tail(log, size) != 0 ||
         bzs_raft_log_index_record(log, &record, bytes) != 0)
         return ENOMEM;
@@ -165,8 +174,9 @@ void bzs_raft_log_compact(struct bzs_raft_log *log, uint64_t index) {
     while (lsn_of(log, first) < begin)
         first++;
     /*
-     * The hard state is flushed before the entries. Even if a crash comes between the two, the hard state
-     * must name the entry with which the remaining segments begin.
+     * Compaction waits if the new first entry is not synced and an unsynced record has replaced entries. A
+     * flush writes the hard state before the entries, so after a crash between the two, the hard state would
+     * name a first index with which the remaining segments do not begin.
      */
     if (log->replaced > log->flushed && lsn_of(log, first) >= log->flushed)
         return;

@@ -6,9 +6,9 @@
  * state, a reset and any compaction in one atomic step, and then the entries in order. A crash keeps
  * everything that was flushed and a prefix of the rest.
  *
- * One thread owns a log. It makes no file call if it leaves bzs_raft_log_write_flush() and the loading of
- * ranges (raft_log_range.h) to other threads. The functions return 0 or an errno, which is EBADMSG for a
- * damaged file.
+ * One thread owns a log. That thread never touches a file if it leaves bzs_raft_log_write_flush() and the
+ * loading of ranges (raft_log_range.h) to other threads. The functions return 0 or an errno, which is EBADMSG
+ * for a damaged file.
  */
 #ifndef BLITZDB_SERVER_RAFT_LOG_H
 #define BLITZDB_SERVER_RAFT_LOG_H
@@ -55,7 +55,10 @@ uint32_t bzs_raft_log_promise_ms(const struct bzs_raft_log *log);
  */
 void bzs_raft_log_set_promise_ms(struct bzs_raft_log *log, uint32_t promise_ms);
 
-/** Returns true if the member may hold changes in format 7. Version 0.1.1 refuses such a directory. */
+/**
+ * Returns true if the member may hold changes in format 7 (raft/consensus/upgrade.h). Version 0.1.1 refuses
+ * such a directory.
+ */
 bool bzs_raft_log_is_raised(const struct bzs_raft_log *log);
 /**
  * Makes bzs_raft_log_is_raised() true, permanently. The mark becomes durable together with the hard state.
@@ -73,7 +76,9 @@ struct bzs_raft_entry bzs_raft_log_entry(const struct bzs_raft_log *log, uint64_
  * and configurations are in memory. The pointer is valid until the log is changed or a flush ends.
  */
 const void *bzs_raft_log_peek(const struct bzs_raft_log *log, uint64_t index);
-/** Returns the size of the records from the entry `first` to before the entry `end`. Both must be in the log.
+/**
+ * Returns the size of the records from the entry `first` up to, but not including, the entry `end`. Both must
+ * be in the log.
  */
 uint64_t bzs_raft_log_distance(const struct bzs_raft_log *log, uint64_t first, uint64_t end);
 /** Returns the index up to which the entries are durable. Replacing entries lowers it. */

@@ -15,9 +15,12 @@
 
 enum { PREALLOCATE_BYTES_MAX = 256 << 10 };
 
-/* ---- On the thread that writes. It changes nothing but `log->flush`. ---- */
+/* ---- On the thread that writes the flush, which changes only `log->flush` ---- */
 
-/** Removes the segments that the durable hard state does not name, or leaves the old ones to the history. */
+/**
+ * Removes the segment files that are outside the range in the durable hard state. If history is kept for
+ * point-in-time recovery, the segments before that range stay.
+ */
 static void remove_orphans(const struct bzs_raft_log *log) {
     struct bzs_hard_state_file needed = log->flush.state_file;
     if (bzs_raft_history_is_kept(log->history))
@@ -151,7 +154,8 @@ int bzs_raft_log_end_flush(struct bzs_raft_log *log) {
         log->env->free(log->env->user, log->old_tail);
     log->old_tail = NULL;
     if (flush->state_file.limit != log->state_file.limit)
-        (void)bzs_raft_log_index_segment(log); /* The append has reserved the room. */
+        /* This cannot fail, because bzs_raft_log_append() has reserved the memory. */
+        (void)bzs_raft_log_index_segment(log);
     log->state_file.limit = flush->state_file.limit;
     log->state_file.older_copy = flush->state_file.older_copy;
     log->is_state_dirty |= flush->is_state_dirty;

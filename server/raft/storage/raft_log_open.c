@@ -49,7 +49,10 @@ static int index_records(struct opening *opening) {
         int failure = bzs_segment_read(log, log->end, &record, &bytes);
         if (failure != 0)
             return failure == ENODATA ? 0 : failure;
-        /* The oldest segment may begin with entries that a later record with a lower index replaces. */
+        /*
+         * The log begins at the first record's index, unless a later record replaces entries from a lower
+         * index.
+         */
         if (log->slots.size == 0 || record.index < log->state_file.first)
             log->state_file.first = record.index;
         if (record.index > bzs_raft_log_last_index(log) + 1)

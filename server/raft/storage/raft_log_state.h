@@ -38,7 +38,10 @@ struct bzs_raft_log_slot {
     uint64_t lsn;
 };
 
-/** The state of a flush. Between the begin and the end of a flush, it belongs to the thread that writes. */
+/**
+ * The state of a flush. From bzs_raft_log_begin_flush() to bzs_raft_log_end_flush(), it belongs to the thread
+ * that writes.
+ */
 struct bzs_raft_log_flush {
     struct bzs_hard_state_file state_file;
     bool is_state_dirty, has_orphans;
@@ -61,19 +64,19 @@ struct bzs_raft_log_window {
 struct bzs_raft_log {
     const blitzdb_env *env;
     uint64_t segment_bytes;
-    struct bzs_raft_history *history; /**< It may be NULL. */
+    struct bzs_raft_history *history; /**< The point-in-time history, or NULL. */
     int mode;                         /**< A ::blitzdb_open_mode. */
     blitzdb_file *lock;
     struct bzs_hard_state_file state_file;
     struct bzs_hard_state synced_state;
-    /** These flags describe what has happened since the last flush began. */
+    /** Since the last flush began, the hard state has changed, or segments have become obsolete. */
     bool is_state_dirty, has_orphans;
     bool is_flushing;
 
     struct bzs_fifo slots;    /**< The entries from `state_file.first` on, with their LSNs. */
     struct bzs_fifo segments; /**< The first LSN of each segment. */
     struct bzs_fifo tail;     /**< The bytes before `end`: all unflushed ones, and some recent ones. */
-    void *old_tail; /**< The memory that the tail has outgrown, while a flush still writes from it. */
+    void *old_tail; /**< The tail's previous memory, which is kept while a flush still writes from it. */
     struct bzs_fifo configurations; /**< The slot and the payload of each configuration record. */
     uint64_t flushed, sealed, end;
     uint64_t replaced; /**< The end of the last record that has replaced entries. */

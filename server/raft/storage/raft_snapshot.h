@@ -26,7 +26,10 @@ struct bzs_raft_snapshot_metadata {
     uint8_t members[BZS_CONFIGURATION_SIZE_MAX];
 };
 
-/** A published or pending snapshot. It may be moved by assignment. A zeroed one means that there is none. */
+/**
+ * A published or pending snapshot. It may be moved by assignment. A zeroed structure means that there is no
+ * snapshot.
+ */
 struct bzs_raft_snapshot {
     const blitzdb_env *env;
     const char *dir; /**< The string is borrowed. */
@@ -43,7 +46,10 @@ struct bzs_raft_snapshot {
 int bzs_raft_snapshot_open(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env, const char *dir);
 /** Opens the snapshot without changing the directory, and verifies the checksum of its body. */
 int bzs_raft_snapshot_inspect(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env, const char *dir);
-/** Works like bzs_raft_snapshot_inspect(), but takes the staged snapshot if none is published yet. */
+/**
+ * Works like bzs_raft_snapshot_inspect(), but opens the staged snapshot (bzs_raft_snapshot_stage()) if none
+ * is published yet.
+ */
 int bzs_raft_snapshot_inspect_converted(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env,
                                         const char *dir);
 /** Opens the snapshot at a path for reading, and checks only its header. Returns ENOENT if there is none. */
@@ -71,7 +77,9 @@ void bzs_raft_snapshot_discard(struct bzs_raft_snapshot *pending);
 /** Durably sets a sealed pending snapshot aside as `image.staged`, which a restart neither uses nor removes.
  */
 int bzs_raft_snapshot_stage(struct bzs_raft_snapshot *pending);
-/** Durably publishes the staged snapshot, unless that is done. Returns ENOENT if there is no snapshot at all.
+/**
+ * Durably publishes the staged snapshot, unless it is already published. Returns ENOENT if there is no
+ * snapshot at all.
  */
 int bzs_raft_snapshot_publish_staged(const blitzdb_env *env, const char *dir);
 /** Unlinks the staged snapshot, if there is one. */

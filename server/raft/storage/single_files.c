@@ -54,8 +54,9 @@ static int remove_matching(const blitzdb_env *env, const char *dir, const char *
 }
 
 /*
- * The order matters to version 0.1.1, which does not know the renamed MANIFEST. If it found only a temporary
- * file or an empty first segment, it would take them for an interrupted creation and start an empty database.
+ * The order of removal matters to version 0.1.1, which does not know the renamed MANIFEST. If it found only a
+ * temporary file or an empty first segment, it would assume that the creation of a database had been
+ * interrupted, and would start with an empty one.
  */
 int bzs_single_files_remove(const blitzdb_env *env, const char *dir) {
     static const char *const patterns[] = {

@@ -1,9 +1,11 @@
 /**
  * @file
- * @brief The files of a single server in a directory that becomes a member's (raft/consensus/conversion.h).
+ * @brief Handles a single server's files while its directory is converted for a member of a Raft group
+ * (raft/consensus/conversion.h).
  *
- * One rename of the MANIFEST decides who owns the directory. Before it, the single server's files are intact,
- * and the member's files hold nothing of value. After it, no version opens the single server's files.
+ * One rename of the MANIFEST decides who owns the directory. Before the rename, the single server's files are
+ * intact, and the member's files hold nothing of value. After the rename, no version of BlitzDB opens the
+ * single server's files.
  *
  * The functions return 0 or an errno.
  */
