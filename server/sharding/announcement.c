@@ -7,7 +7,10 @@
 #include "base/decimal.h"
 #include "base/keyed_hash.h"
 
-/** If one of these settings differs, clients notice which member leads, or elections go wrong. */
+/**
+ * These settings must be equal on all members. Otherwise the behaviour that clients see changes with the
+ * leader, or elections go wrong.
+ */
 static const char *const must_agree[] = {
     "maxmemory",
     "maxmemory-policy",
@@ -42,7 +45,7 @@ static const struct {
 
 enum { PORT_COUNT = sizeof(ports) / sizeof(ports[0]) };
 
-/** Copies a text that INFO can show as it is. Any other text is replaced by its hash. */
+/** Copies a text if INFO can show it unchanged. Any other text is replaced by its hash. */
 static void copy_showable(struct bzs_slice text, char *text_out, size_t size) {
     bool is_showable = text.size < size;
     for (size_t i = 0; is_showable && i < text.size; i++)

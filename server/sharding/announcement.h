@@ -20,7 +20,10 @@
 
 enum { BZS_ANNOUNCED_SETTINGS_MAX = 20, BZS_ANNOUNCED_NAME_SIZE = 40, BZS_ANNOUNCED_VALUE_SIZE = 64 };
 
-/** A setting that must agree. Its texts have no spaces, commas, equal signs or control characters. */
+/**
+ * A setting that must be equal on all members. Its name and value have no spaces, commas, equal signs or
+ * control characters.
+ */
 struct bzs_announced_setting {
     char name[BZS_ANNOUNCED_NAME_SIZE], value[BZS_ANNOUNCED_VALUE_SIZE];
 };
@@ -32,7 +35,10 @@ struct bzs_announcement {
     struct bzs_announced_setting settings[BZS_ANNOUNCED_SETTINGS_MAX];
 };
 
-/** Builds this member's announcement. `users` stands for the ACL users, and is left out if it is empty. */
+/**
+ * Builds this member's announcement. `users` is a fingerprint of the ACL users, which is left out if it is
+ * empty.
+ */
 void bzs_announcement_init(struct bzs_announcement *announcement, struct bzs_config *config,
                            const char *users);
 

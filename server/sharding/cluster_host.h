@@ -29,7 +29,7 @@ struct bzs_cluster_host {
     /** Reports that the stored function libraries were replaced. */
     void (*on_functions_changed)(void *user);
     void *user;
-    struct bzs_directory *directory; /**< Without it, nothing is announced. */
+    struct bzs_directory *directory; /**< If this is NULL, the member sends no announcements (directory.h). */
 };
 
 enum { BZS_CLUSTER_ERROR_SIZE = 160 };

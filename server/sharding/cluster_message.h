@@ -64,8 +64,8 @@ struct bzs_migrated_key {
     struct bzs_slice key;
     int64_t expire_at_ms;
     /**
-     * The value in the format of DUMP, or a piece of it (blitzdb/piece.h), or empty if the key was deleted.
-     * The single byte ::BLITZDB_PIECE_MARK gives a key that came in pieces its expiry.
+     * The value in the format of DUMP, or a piece of it (blitzdb/piece.h), or empty if the key was deleted. A
+     * payload that is only the byte ::BLITZDB_PIECE_MARK sets the expiry of a key that was sent in pieces.
      */
     struct bzs_slice payload;
 };

@@ -3,8 +3,9 @@
  * @brief The state that the cluster thread shares with other threads, above all the committed slot map.
  *
  * The map is stored as an attachment of the database, so Raft replicates it in order with the keys. A
- * follower's data is always committed, and so is a leader's data at the start of its role epoch. After that,
- * the cluster thread installs each map that it has written as soon as that map is committed.
+ * follower's data is always committed, and so is a leader's data at the start of its role epoch
+ * (raft/consensus/raft_status.h). After that, the cluster thread installs each map that it has written as
+ * soon as that map is committed.
  */
 #ifndef BLITZDB_SERVER_CLUSTER_STATE_H
 #define BLITZDB_SERVER_CLUSTER_STATE_H
@@ -25,7 +26,10 @@ enum bzs_slot_state {
     BZS_SLOT_IN_DOUBT, /**< The slot is prepared, and the source has failed. */
 };
 
-/** The restrictions that the router applies during a migration. Each level includes those before it. */
+/**
+ * The *fence*: the restrictions that the router applies to the migrating (fenced) slots. Each level includes
+ * those before it.
+ */
 enum bzs_fence {
     BZS_FENCE_NONE,
     BZS_FENCE_TRACK_WRITES,  /**< Keys in the fenced slots are recorded as dirty before they are written. */
@@ -43,7 +47,7 @@ struct bzs_inbox_entry {
 };
 
 struct bzs_cluster {
-    /* Constant while the thread runs */
+    /* These fields are constant while the thread runs. */
     struct bzs_cluster_host host;
     struct bzs_group_thread *group;
     struct bzs_hash_key secret;
@@ -64,9 +68,12 @@ struct bzs_cluster {
     _Atomic int import_state;
     _Atomic uint8_t slot_states[BZS_SLOTS];
 
-    /* Atomic */
+    /* The current ::bzs_fence, and the range of slots to which it applies. */
     _Atomic int fence, fenced_first, fenced_last;
-    /** Writes to these fenced slots wait already, because a large key is too busy to catch up with. */
+    /**
+     * Writes to these slots wait even before the other fenced slots are paused, because a large key in them
+     * changes faster than its changes can be sent.
+     */
     _Atomic bool is_slot_paused[BZS_SLOTS];
     _Atomic bool saw_keyless_write;    /**< A flush was admitted, or functions were stored. */
     _Atomic bool evicted_imported_key; /**< An imported key was evicted. */

@@ -16,7 +16,8 @@ enum {
 };
 
 struct entry {
-    int64_t heard_ms; /**< When the member itself sent this, or 0 if another member did. */
+    /** When the member itself sent this announcement, or 0 if another member relayed it. */
+    int64_t heard_ms;
     struct bzs_announcement announcement;
 };
 
@@ -94,7 +95,7 @@ static struct entry *find(const struct bzs_directory *directory, const char *add
 
 /**
  * Returns a new entry, or the one that was heard longest ago if the directory is full. Returns NULL if memory
- * ran out, which the next announcement makes up for. The caller holds the mutex.
+ * ran out, in which case the member's next announcement tries again. The caller holds the mutex.
  */
 static struct entry *add(struct bzs_directory *directory) {
     if (directory->count < ENTRIES_MAX) {
@@ -136,7 +137,10 @@ bool bzs_directory_receive(struct bzs_directory *directory, const char *from, st
 
 /* ---- Endpoints ---- */
 
-/** This member's own endpoint comes from its settings, so that CONFIG SET shows here at once. */
+/**
+ * Finds what a member has announced. This member's own endpoint is read from its settings, so that CONFIG SET
+ * takes effect at once.
+ */
 static bool look_up(struct bzs_directory *directory, const char *address,
                     struct bzs_announced *announced_out) {
     if (strcmp(address, directory->config->group.address) == 0) {

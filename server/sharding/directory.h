@@ -3,9 +3,10 @@
  * @brief The member directory: what this member and the others have announced (announcement.h).
  *
  * A member sends its announcement to all members of all shards once per election timeout. It also begins each
- * link with a *greeting*, which has every announcement that it knows. A follower therefore knows the leader's
- * endpoint before it knows the leader, also after a restart. What a member says about another one only fills
- * a gap. Version 0.1.1 ignores announcements and sends none, so its endpoint is its member address.
+ * connection to another member with a *greeting*, which holds every announcement that it knows. A follower
+ * therefore knows the leader's endpoint before it learns which member leads, even after a restart. An
+ * announcement that is relayed by another member is stored only if none is known for that address. Version
+ * 0.1.1 ignores announcements and sends none, so its endpoint is its member address.
  *
  * Any thread may call these functions. No other lock is taken under the directory's mutex.
  */
@@ -17,7 +18,10 @@
 
 struct bzs_directory;
 
-/** Writes a text that is equal on members with the same ACL users, or an empty one if they cannot differ. */
+/**
+ * Writes a fingerprint that is equal on members with the same ACL users. It writes an empty text if the
+ * members' users cannot differ.
+ */
 typedef void bzs_users_describer(void *user, char text_out[BZS_ANNOUNCED_VALUE_SIZE]);
 
 /** Creates a directory with this member's announcement. Returns NULL if memory ran out. */
@@ -32,7 +36,10 @@ void bzs_directory_announce(struct bzs_directory *directory, struct bzs_reply *m
 /** Appends the greeting to a message. */
 void bzs_directory_greet(struct bzs_directory *directory, struct bzs_reply *message);
 
-/** Stores the announcements of a message. Returns true if one of them is of a member that was unknown. */
+/**
+ * Stores the announcements of a message. Returns true if one of them describes a member that was not known
+ * yet.
+ */
 bool bzs_directory_receive(struct bzs_directory *directory, const char *from, struct bzs_slice message);
 
 /** Gets the endpoint of the member that has this complete address. `directory` may be NULL. */
@@ -40,8 +47,8 @@ void bzs_directory_endpoint(struct bzs_directory *directory, const char *address
                             struct bzs_endpoint *endpoint_out);
 
 /**
- * Returns true if this server has started so recently that the announcement of a member may still be on its
- * way. `directory` may be NULL.
+ * Returns true if the member at `address` has not announced itself yet, and this server has started so
+ * recently that the announcement may still arrive. `directory` may be NULL.
  */
 bool bzs_directory_awaits(struct bzs_directory *directory, const char *address);
 
@@ -50,7 +57,7 @@ struct bzs_difference {
     char name[BZS_ANNOUNCED_NAME_SIZE];
     unsigned count;
     struct {
-        const char *address; /**< It points into the view. */
+        const char *address; /**< Points into the ::bzs_group_view. */
         char value[BZS_ANNOUNCED_VALUE_SIZE];
     } members[BZS_MEMBERS_MAX];
 };

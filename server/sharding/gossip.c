@@ -63,7 +63,10 @@ static bool reannounce(struct bzs_leader *leader) {
     return bzs_leader_commit_map(leader);
 }
 
-/** Takes over the name and the slots of a failed shard, if this group has one of that shard's addresses. */
+/**
+ * Takes over the name and the slots of a failed shard, if a member of this group has the address of one of
+ * that shard's members.
+ */
 static bool replace_failed_shard(struct bzs_leader *leader) {
     struct bzs_shard *own = &leader->map.shards[BZS_OWN_SHARD];
     for (unsigned i = 0; i < own->count; i++) {
@@ -96,7 +99,9 @@ static bool has_no_keys(struct bzs_leader *leader) {
     return bzs_leader_is_empty(leader, 0) || bzs_leader_refuse(leader, "it is not empty");
 }
 
-/** Returns true if reannounce() can raise the serial above all member lists of the sender without wrapping.
+/**
+ * Returns true if the member list versions in a received map are small enough for reannounce() to raise the
+ * serial above them without overflow.
  */
 static bool has_plausible_versions(const struct bzs_slot_map *map) {
     for (unsigned i = 0; i < map->count; i++)

@@ -25,8 +25,8 @@ void bzs_gossip_tick(struct bzs_leader *leader);
 
 /**
  * Sends the next request of the attempt `leader->request.attempt` and repeats it until it is answered or
- * times out. Other messages are handled meanwhile. The address is read again for each send, so an address
- * that points into the slot map follows a change of leader.
+ * times out. Other messages are handled meanwhile. The address is read again for each send, so if it points
+ * into the slot map, the request reaches a new leader of the other shard.
  */
 bool bzs_gossip_request(struct bzs_leader *leader, const char *address, enum bzs_cluster_message_kind kind,
                         struct bzs_slice body);

@@ -14,12 +14,12 @@
 struct bzs_key_name {
     struct bzs_node node;
     struct bzs_key_name *next;
-    void *value; /**< NULL at first. It belongs to the owner of the set. */
+    void *value; /**< NULL at first. The owner of the set may use it freely. */
     size_t size;
     char data[];
 };
 
-/** A set that is zeroed except for `secret` is empty. */
+/** A set of key names. To get an empty set, zero it and set `secret`. */
 struct bzs_key_set {
     const struct bzs_hash_key *secret;
     struct bzs_map map; /**< Its `count` is the number of keys. */

@@ -15,13 +15,13 @@ enum { BZS_PIECE_BYTES = 256 << 10 };
 /** The migration state of one large key. The `value` pointer of its item in a ::bzs_key_set points here. */
 struct bzs_large_key {
     blitzdb_piece_reader *reader;
-    int64_t expire_at_ms; /**< the expiry when the last pass began */
+    int64_t expire_at_ms; /**< The key's expiry time when the reader last began to read it. */
 };
 
-/** Finds or adds a key. It may return NO_MEMORY. */
+/** Finds or adds a key. It may return ::BLITZDB_NO_MEMORY. */
 blitzdb_status bzs_large_keys_get(struct bzs_key_set *keys, blitzdb *db, struct bzs_slice key,
                                   struct bzs_large_key **large_out);
-/** Releases the reader of a key, if it has one. Its `value` is NULL afterwards. */
+/** Releases the piece reader of a key, if it has one. The key stays in the set, with a NULL `value`. */
 void bzs_large_keys_forget(struct bzs_key_set *keys, struct bzs_slice key);
 void bzs_large_keys_clear(struct bzs_key_set *keys);
 

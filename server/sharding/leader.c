@@ -57,8 +57,9 @@ int64_t bzs_leader_timeout_ms(const struct bzs_leader *leader) {
 /* ---- Writing ---- */
 
 /**
- * Waits for the role epoch to end, and returns false. A change that is visible but could not be logged can be
- * neither announced nor undone, and only a new role epoch removes it.
+ * Waits for the role epoch to end, and returns false. It is called after a change has become visible but
+ * could not be logged. Such a change can be neither replicated nor undone, and disappears only when the
+ * member reloads its data.
  */
 static bool wait_for_step_down(struct bzs_leader *leader) {
     while (bzs_leader_is_current(leader))
@@ -218,7 +219,10 @@ bool bzs_leader_check_keyless_writes(struct bzs_leader *leader) {
 
 void bzs_leader_clear_fence(struct bzs_leader *leader) {
     struct bzs_cluster *cluster = leader->cluster;
-    /* The fence stays, because this member still leads and a new map may be about to commit. */
+    /*
+     * The fence stays during a shutdown, because this member still leads and a new map may be about to
+     * commit.
+     */
     if (cluster->is_stopping)
         return;
     cluster->fence = BZS_FENCE_NONE;
@@ -249,7 +253,8 @@ static bool is_foreign(const void *user, int slot) {
 }
 
 bool bzs_leader_delete_orphans(struct bzs_leader *leader) {
-    assert(leader->map.migration.stage < BZS_MIGRATION_IMPORTING); /* Imported keys look like orphans. */
+    /* During an import, the imported keys would be deleted as orphans. */
+    assert(leader->map.migration.stage < BZS_MIGRATION_IMPORTING);
     struct bzs_key_set orphans = {.secret = &leader->cluster->secret};
     struct bzs_slot_scan scan = {leader->cluster->host.db, is_foreign, &leader->map, leader->orphan_cursor};
     bool is_ok = bzs_leader_check(leader, bzs_key_set_scan(&orphans, &scan));

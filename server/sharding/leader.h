@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief The cluster thread's context during one role epoch as leader, and its operations on its own shard.
- * Gossip and both sides of a migration use this context.
+ * @brief The cluster thread's context during one role epoch (raft/consensus/raft_status.h) as leader, and its
+ * operations on its own shard. Gossip and both sides of a migration use this context.
  *
  * Nothing is written after that role epoch has ended, and nothing is sent to another shard before it is
  * committed. A function that fails returns false and leaves the reason in `error`.
@@ -17,7 +17,7 @@
  */
 enum { BZS_PAUSED_WAIT_TIMEOUTS = 2, BZS_NORMAL_WAIT_TIMEOUTS = 20 };
 
-/** The reason why a migration is refused. */
+/** The error for a migration of JSON documents to a group that cannot store them. */
 #define BZS_JSON_NEEDS_UPGRADE "JSON documents can move only to a group whose members all run 0.1.2 or later"
 
 struct bzs_leader {
@@ -35,7 +35,7 @@ struct bzs_leader {
     /** On the target: the group could not log a piece of a string, so the next attempt must send strings
      * whole. */
     bool needs_whole_strings;
-    /** On the target: the last request of the migration that was executed. */
+    /** On the target: the step number of the last migration request that it has executed. */
     uint64_t import_step;
     uint64_t orphan_cursor;
     /** The committed map, except between a change and bzs_leader_commit_map(). */
@@ -60,7 +60,7 @@ bool bzs_leader_check(struct bzs_leader *leader, blitzdb_status status);
 /** Returns how long to wait for another shard or for running commands. */
 int64_t bzs_leader_timeout_ms(const struct bzs_leader *leader);
 
-/** Calls `change` in a write section that locks one key, or all keys if `key` is NULL. */
+/** Calls `change` inside a section that locks one key for writing, or all keys if `key` is NULL. */
 bool bzs_leader_write(struct bzs_leader *leader, const struct bzs_slice *key,
                       blitzdb_status (*change)(blitzdb *db, void *user), void *user);
 /** Deletes a key if it exists. */
@@ -85,9 +85,15 @@ void bzs_leader_revert_map(struct bzs_leader *leader);
  */
 bool bzs_leader_commit_map(struct bzs_leader *leader);
 
-/** Sets the router's fence, and waits until all commands that were admitted earlier have finished. */
+/**
+ * Sets the router's fence (::bzs_fence), and waits until all commands that were admitted earlier have
+ * finished.
+ */
 bool bzs_leader_set_fence(struct bzs_leader *leader, enum bzs_fence fence, struct bzs_slot_range slots);
-/** Returns true if no write without keys has been admitted since the attempt began. */
+/**
+ * Returns true if no write that names no keys, such as FLUSHALL, has been admitted since the migration
+ * attempt began.
+ */
 bool bzs_leader_check_keyless_writes(struct bzs_leader *leader);
 /** Removes the fence and discards the dirty keys. */
 void bzs_leader_clear_fence(struct bzs_leader *leader);
@@ -95,7 +101,7 @@ void bzs_leader_clear_fence(struct bzs_leader *leader);
 /** Returns true if all keyspaces from `first_keyspace` on are empty. */
 bool bzs_leader_is_empty(struct bzs_leader *leader, unsigned first_keyspace);
 
-/** Deletes the next batch of orphaned keys. */
+/** Deletes the next batch of orphaned keys, which are keys in slots that another shard owns. */
 bool bzs_leader_delete_orphans(struct bzs_leader *leader);
 
 #endif

@@ -26,28 +26,31 @@
  * 6. The source deletes the keys of the slots in the background (bzs_leader_delete_orphans()).
  *
  * A large key is sent in pieces (large_keys.h), if the target's response to BEGIN says that it accepts them.
- * Each piece is an ordinary small write there, and the source waits for the commit of each batch. In steps 3
- * and 4 only the changes of such a key are sent. If they take more than one piece in step 4, the source lifts
- * the pause for all slots but that of the key, and returns to step 3.
+ * Each piece is an ordinary small write on the target, and the source waits for the commit of each batch. In
+ * steps 3 and 4 only the changes of such a key are sent. If they take more than one piece in step 4, the
+ * source lifts the pause for all slots except the slot of that key, and returns to step 3.
  *
- * Before the commit point the source has all the data, so a failure only ends the attempt. So does a write
- * that names no keys, such as FLUSHALL, on either side. The source then starts again at step 1, and gives up
- * after a few attempts or a permanent error. A new leader of the source that finds MIGRATING in the slot map
- * also starts a new attempt.
+ * Before the commit point the source has all the data, so a failure only ends the attempt. A write that names
+ * no keys, such as FLUSHALL, on either side also ends the attempt. The source then starts again at step 1,
+ * and gives up after a few attempts or a permanent error. A new leader of the source that finds MIGRATING in
+ * the slot map also starts a new attempt.
  *
  * Messages may be lost or repeated. Each request carries its attempt and a step number, and the target
  * executes the steps once and in order. The target learns the outcome from any later slot map of the source,
  * so FINISH may be lost too. If the attempt has failed, the target deletes the imported keys as orphans.
  *
  * Only the cluster thread calls these functions. Their assertions check only what this server's own code
- * guarantees, whatever a peer sends or a stored slot map contains.
+ * guarantees, so no message from a peer and no stored slot map can trigger one.
  */
 #ifndef BLITZDB_SERVER_MIGRATION_H
 #define BLITZDB_SERVER_MIGRATION_H
 
 #include "sharding/leader.h"
 
-/** On the source: completes or abandons the migration in the slot map. Returns false if it is still there. */
+/**
+ * On the source: completes or abandons the migration that the slot map records. Returns false if the map
+ * still records it, for example after a change of leader.
+ */
 bool bzs_migration_run(struct bzs_leader *leader);
 
 /** On the target: executes a request and returns the response. The sender's map must have been merged. */

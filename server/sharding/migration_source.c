@@ -14,9 +14,12 @@
 
 enum {
     ATTEMPTS_MAX = 5,
-    ROUNDS_MAX = 16,      /* The most rounds of sending dirty keys. */
-    SWITCHES_MAX = 4,     /* The most tries to pause all slots. A large key may call off all but the last. */
-    LATER_ROUNDS_MAX = 4, /* The most rounds before each further try. */
+    ROUNDS_MAX = 16, /* The most rounds of sending dirty keys. */
+    /*
+     * The most tries to pause all slots for the switch of owner. A large key can abort any try but the last.
+     */
+    SWITCHES_MAX = 4,
+    LATER_ROUNDS_MAX = 4, /* The most rounds of sending dirty keys before each further try. */
     FINAL_KEYS_MAX = 128,
     BATCH_BYTES = 256 << 10,
     BATCH_BYTES_MAX = 1023 << 20, /* This leaves room for the slot map in the message. */
@@ -29,7 +32,8 @@ struct source {
     struct bzs_rdb_payload batch;
     uint8_t abilities; /**< The ::bzs_import_abilities of the target. */
     struct bzs_key_set large_keys;
-    uint64_t extra_pieces; /**< The pieces of this round that were not the first of their key. */
+    /** The number of pieces sent in this round, not counting the first piece of each key. */
+    uint64_t extra_pieces;
     enum { COPYING, SWITCHING, SWITCH_CALLED_OFF, SWITCHING_FOR_GOOD } phase;
 };
 
@@ -66,8 +70,8 @@ static bool send_record(struct source *source, const struct bzs_migrated_key *re
 }
 
 /**
- * Calls off the switch, because a large key would keep all slots waiting. Writes to that key's slot stay
- * paused, so the key will not be in the way of the next try.
+ * Aborts the switch of owner and resumes the slots, because sending a large key would keep all of them
+ * paused. Writes to that key's slot stay paused, so the key will have no changes left at the next try.
  */
 static void pause_only_slot_of(struct source *source, struct bzs_slice key) {
     struct bzs_cluster *cluster = source->leader->cluster;
@@ -134,7 +138,7 @@ static bool send_key(struct source *source, struct bzs_slice key) {
     void *payload = NULL;
     uint32_t type = BLITZDB_TYPE_NONE;
     cluster->migrated_keys++;
-    /* Version 0.1.1 reports no abilities, and would take a document for damaged data. */
+    /* Version 0.1.1 reports no abilities, and would reject a JSON document as damaged data. */
     if (source->abilities == 0 &&
         blitzdb_type_of(cluster->host.db, key.data, key.size, &type) == BLITZDB_OK &&
         type == BLITZDB_TYPE_JSON)
@@ -162,7 +166,10 @@ static bool send_keys(struct source *source, const struct bzs_key_set *keys) {
     return !keys->is_incomplete || bzs_leader_check(source->leader, BLITZDB_NO_MEMORY);
 }
 
-/** The large keys get their expiry last, because later pieces could not build on a copy that has expired. */
+/**
+ * Sends the expiry times of the large keys. They are sent last, because a copy that expired on the target
+ * could not receive later pieces.
+ */
 static bool send_expiries(struct source *source) {
     static const uint8_t mark = BLITZDB_PIECE_MARK;
     for (const struct bzs_key_name *key = source->large_keys.first; key != NULL; key = key->next) {
@@ -215,7 +222,10 @@ static bool catch_up(struct source *source, size_t rounds_max) {
     return is_ok;
 }
 
-/** Pauses the slots and sends the last dirty keys. Afterwards `phase` says whether the pause still holds. */
+/**
+ * Pauses the slots and sends the last dirty keys. Afterwards `phase` is SWITCH_CALLED_OFF if a large key has
+ * ended the pause.
+ */
 static bool try_switch(struct source *source) {
     if (!set_fence(source, BZS_FENCE_PAUSE_SLOTS) || !set_fence(source, BZS_FENCE_PAUSE_BLOCKED))
         return false;

@@ -25,7 +25,10 @@ static enum bzs_router_verdict refuse(struct bzs_router_call *call, const char *
     return BZS_ROUTER_REFUSED;
 }
 
-/** Just after a start, a command that may wait does so until the owner has announced its endpoint. */
+/**
+ * Redirects a command to the owner of its slot. Just after a start, the owner's endpoint may not be known
+ * yet. If `may_wait` is true, the command then waits for the owner's announcement.
+ */
 static enum bzs_router_verdict redirect(struct bzs_cluster *cluster, struct bzs_router_call *call,
                                         bool may_wait) {
     char address[BZS_MEMBER_ADDRESS_SIZE];

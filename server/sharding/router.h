@@ -5,7 +5,8 @@
  *
  * During a migration the router records which keys of the migrating slots are about to be written. The
  * migration reads those keys only after every admitted command has finished. A worker must therefore either
- * run an admitted command at once, or take a ticket for the thread that will run it.
+ * run an admitted command at once, or take a *ticket* for the thread that will run it. The migration waits
+ * until all earlier tickets have been returned.
  */
 #ifndef BLITZDB_SERVER_ROUTER_H
 #define BLITZDB_SERVER_ROUTER_H
@@ -41,9 +42,9 @@ enum { BZS_ROUTER_ERROR_SIZE = BZS_MEMBER_ADDRESS_SIZE + 16 };
 enum bzs_router_verdict bzs_router_admit(struct bzs_cluster *cluster, struct bzs_router_call *call);
 
 /**
- * Routes a command that runs as part of an admitted one: a call from its script, or a blocked command that it
- * serves. On refusal it returns false and fills `error`. Call it only in a sharded cluster. The caller may be
- * in a section.
+ * Routes a command that runs as part of an admitted one: a call from its script, or a blocked command that
+ * the admitted one has woken. On refusal it returns false and fills `error`. Call it only in a sharded
+ * cluster. The caller may be in a section.
  */
 bool bzs_router_admit_nested(struct bzs_cluster *cluster, struct bzs_router_call *call);
 

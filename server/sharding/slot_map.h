@@ -3,9 +3,9 @@
  * @brief The slot map: one shard's knowledge of which shards exist and which of them owns each slot. A shard
  * is one Raft group. This module is plain data, without locks or I/O.
  *
- * Every fact has one author. Only the owner of a slot raises the slot's version, when it hands the slot to
- * another shard, and only a shard itself raises the version of its member list. Two maps are therefore merged
- * by taking the higher version of each fact, and the order of merges does not matter.
+ * Each part of the map is changed by only one shard. Only the owner of a slot raises the slot's version, when
+ * it hands the slot to another shard, and only a shard itself raises the version of its member list. Two maps
+ * are therefore merged by taking the higher version of each part, and the order of merges does not matter.
  */
 #ifndef BLITZDB_SERVER_SLOT_MAP_H
 #define BLITZDB_SERVER_SLOT_MAP_H
@@ -13,7 +13,10 @@
 #include "raft/consensus/raft_status.h"
 #include "sharding/slot.h"
 
-/** The limit includes forgotten shards. The shard that a map belongs to always has index 0 in it. */
+/**
+ * BZS_SHARDS_MAX includes the shards that CLUSTER FORGET has removed. In each map, the shard that holds the
+ * map has index 0.
+ */
 enum { BZS_SHARDS_MAX = 64, BZS_OWN_SHARD = 0 };
 
 enum bzs_health { BZS_HEALTH_ONLINE, BZS_HEALTH_LOADING, BZS_HEALTH_FAILED };
@@ -97,8 +100,8 @@ bool bzs_slot_map_owns(const struct bzs_slot_map *map, unsigned shard, struct bz
 int bzs_slot_map_range_end(const struct bzs_slot_map *map, int first);
 
 /**
- * Returns true if a shard has the name of a known one, but was recovered at an unknown address. It may be a
- * copy of a shard that is still running.
+ * Returns true if a shard has the name of a known shard, but has another Raft group id and an unknown leader
+ * address. It may have been recovered from a copy of a shard that is still running.
  */
 bool bzs_slot_map_is_suspect(const struct bzs_slot_map *map, const struct bzs_shard *shard);
 
@@ -110,7 +113,7 @@ bool bzs_slot_map_update_members(struct bzs_slot_map *map, const struct bzs_grou
 void bzs_slot_map_assign(struct bzs_slot_map *map, struct bzs_slot_range slots, unsigned shard);
 
 /**
- * Merges the newer facts of another map, ignoring shards beyond ::BZS_SHARDS_MAX. Returns true if the map has
+ * Merges the newer parts of another map, ignoring shards beyond ::BZS_SHARDS_MAX. Returns true if the map has
  * changed.
  */
 bool bzs_slot_map_merge(struct bzs_slot_map *map, const struct bzs_slot_map *other);
