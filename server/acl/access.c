@@ -88,7 +88,7 @@ bool bzs_access_change(struct bzs_access *access, struct bzs_slice name, struct 
         struct bzs_user *user =
             before != NULL ? bzs_user_copy(before) : bzs_user_create(name, change->opens_channels);
         bool is_ready = user != NULL && bzs_user_apply(user, change);
-        if (user == NULL || is_ready) /* From here on, a failure can only be a lack of memory. */
+        if (user == NULL || is_ready) /* Every failure after this point is caused by a lack of memory. */
             change->why = BZS_RULE_NO_MEMORY;
         outcome = install(access, before, user, is_ready);
     }

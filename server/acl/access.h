@@ -24,7 +24,7 @@ struct bzs_access {
     _Atomic bool is_open;     /**< The default user is enabled and needs no password. */
     _Atomic bool was_changed; /**< The `user` lines of the configuration are out of date. */
     struct bzs_denials denials;
-    pthread_mutex_t mutex; /**< It guards the fields below. */
+    pthread_mutex_t mutex; /**< Guards the fields below. */
     struct bzs_users users;
     uint64_t last_id;
 };
@@ -62,7 +62,8 @@ bool bzs_access_put(struct bzs_access *access, struct bzs_user *user);
 bool bzs_access_delete(struct bzs_access *access, struct bzs_slice name);
 
 /**
- * Replaces all users by those in the list, which must include the default user. The list gets the old users.
+ * Replaces all users by those in the list, which must include the default user. The list holds the previous
+ * users afterwards.
  */
 void bzs_access_replace_users(struct bzs_access *access, struct bzs_users *users);
 

@@ -37,8 +37,8 @@ struct bzs_decision bzs_check_call(const struct bzs_user *user, const struct bzs
                                    const struct bzs_slice *argv, size_t argc);
 
 /**
- * Returns true if one selector allows both the call and reading every key. It is for commands that take key
- * names from the data.
+ * Returns true if one selector allows both the call and reading every key. Use it for commands whose keys are
+ * not all among their arguments.
  */
 bool bzs_check_unknown_keys(const struct bzs_user *user, const struct bzs_command *command,
                             const struct bzs_slice *argv, size_t argc);
@@ -50,7 +50,7 @@ bool bzs_check_unknown_keys(const struct bzs_user *user, const struct bzs_comman
 bool bzs_check_index(const struct bzs_user *user, const struct bzs_command *command,
                      const struct bzs_slice *argv, size_t argc, const blitzdb_index *index);
 
-/** Returns true if the user may keep a subscription. */
+/** Returns true if the user's permissions still allow an existing subscription to a channel or pattern. */
 bool bzs_check_subscription(const struct bzs_user *user, struct bzs_slice name, bool is_pattern);
 
 #endif

@@ -4,9 +4,11 @@
 #include <string.h>
 
 enum {
-    TEXT_SIZE_MAX = 1024, /* Texts are truncated, because clients choose them. */
-    MERGE_ENTRIES = 10,   /* A denial is merged with an equal one among this many newest entries. */
-    MERGE_MS = 60000,     /* The equal entry must not be older than this. */
+    /* Longer texts are truncated, because a client could otherwise make the log very large. */
+    TEXT_SIZE_MAX = 1024,
+    /* A new denial is compared with this many of the newest entries, and is merged with an equal one. */
+    MERGE_ENTRIES = 10,
+    MERGE_MS = 60000, /* A denial is merged only with an entry that was updated within this time. */
 };
 
 /** A log entry. The bytes of its texts follow it in the same allocation. */

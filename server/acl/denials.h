@@ -12,7 +12,9 @@
 #include "acl/check.h"
 #include "base/link.h"
 
-/** The texts of a denial. Denials that differ only in the client are merged into one entry. */
+/**
+ * The indexes of a denial's text fields. Denials that differ only in the client are merged into one entry.
+ */
 enum { BZS_DENIAL_CONTEXT, BZS_DENIAL_OBJECT, BZS_DENIAL_USER, BZS_DENIAL_CLIENT, BZS_DENIAL_TEXTS };
 
 /** One denial. */
@@ -25,7 +27,7 @@ struct bzs_denial {
 /** The log and the counters. */
 struct bzs_denials {
     _Atomic uint64_t totals[BZS_DENIED_KINDS];
-    pthread_mutex_t mutex;   /**< It guards the fields below. */
+    pthread_mutex_t mutex;   /**< Guards the fields below. */
     struct bzs_link entries; /**< The oldest entry is first. */
     size_t count;
     int64_t next_id;

@@ -2,7 +2,7 @@
 
 #include "base/keyed_hash.h"
 
-/** The hash so far is the key for the next part. */
+/** Adds a text and a number to the hash. The hash so far and the number form the key for hashing the text. */
 static void add_text(struct bzs_hash_key *state, struct bzs_slice text, uint64_t number) {
     state->words[1] = number;
     state->words[0] = bzs_hash(state, text.data, text.size);

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Quoting for the few user names and rules that a file could not hold as they are.
+ * @brief Quotes the few user names and rules that would be misread if they were written to a file unchanged.
  *
  * Such a word starts or ends with a quote, or contains a character that base/line_check.h refuses. It is
  * written in double quotes with the escapes of base/words.h and without spaces, as in `"~a\xc2\xa0b"`. Only
@@ -14,7 +14,7 @@
 
 /** A word after unquoting. */
 struct bzs_acl_word {
-    struct bzs_slice text; /**< the given word itself, or a part of `copy` */
+    struct bzs_slice text; /**< Points to the given word if that was not quoted, and otherwise into `copy`. */
     char *copy;
     size_t copy_size;
 };

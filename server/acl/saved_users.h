@@ -12,7 +12,7 @@
 #include "acl/access.h"
 #include "telemetry/messages.h"
 
-/** The copy. One thread at a time may use it. */
+/** The state of the saved copy. Only one thread at a time may use it. */
 struct bzs_saved_users {
     struct bzs_access *access;
     const struct bzs_messages *messages;
@@ -25,7 +25,10 @@ bool bzs_saved_users_init(struct bzs_saved_users *copy, struct bzs_access *acces
                           const struct bzs_messages *messages);
 void bzs_saved_users_deinit(struct bzs_saved_users *copy);
 
-/** Puts the users of the file in force, if it exists. Returns false after a warning if it cannot be read. */
+/**
+ * Activates the users in the file, if the file exists. If it cannot be read, this function logs a warning and
+ * returns false.
+ */
 bool bzs_saved_users_load(const struct bzs_saved_users *copy);
 
 /**

@@ -90,7 +90,10 @@ static const char *add_keys(struct bzs_rules *keys, struct bzs_slice rule) {
     return rights != 0 ? add_pattern(keys, bzs_slice_from(rule, at + 1), rights) : BZS_RULE_SYNTAX;
 }
 
-/** Most patterns of a user differ from a name in their literal prefix, so that is compared first. */
+/**
+ * Returns true if a glob pattern matches a name. The pattern's literal prefix is compared first, because that
+ * quickly rules out most of a user's patterns.
+ */
 static bool matches(struct bzs_slice pattern, struct bzs_slice name) {
     for (size_t i = 0; i < pattern.size; i++) {
         const char c = pattern.data[i];
@@ -115,7 +118,10 @@ bool bzs_rules_match(const struct bzs_rules *rules, struct bzs_slice name, unsig
 bool bzs_rules_cover(const struct bzs_rules *rules, struct bzs_slice prefix, unsigned rights) {
     for (size_t i = 0; i < rules->count; i++) {
         struct bzs_slice text = rules->items[i].text;
-        /* After a backslash or in a character class, the star would be a literal character. */
+        /*
+         * Only a pattern that ends with a wildcard star covers a whole prefix. Patterns with a backslash or a
+         * character class are excluded, because their last star might be a literal character.
+         */
         bool is_open = text.size > 0 && text.data[text.size - 1] == '*' && strpbrk(text.data, "[\\") == NULL;
         if ((rights & ~rules->items[i].rights) == 0 && is_open && matches(text, prefix))
             return true;
@@ -125,7 +131,7 @@ bool bzs_rules_cover(const struct bzs_rules *rules, struct bzs_slice prefix, uns
 
 /* ---- Commands ---- */
 
-/** Rules use the declared names, regardless of rename-command. */
+/** Finds a command by its declared name. ACL rules use these names even after rename-command. */
 static const struct bzs_command *find_declared(struct bzs_slice name) {
     for (size_t i = 0; i < bzs_command_row_count(); i++)
         if (bzs_command_rows[i].name != NULL && bzs_slice_is(name, bzs_command_rows[i].name))
@@ -216,7 +222,8 @@ bool bzs_selector_has_command(const struct bzs_selector *selector, const struct 
         return true;
     for (size_t i = selector->commands.count; i > 0 && argc > 1; i--) {
         const struct bzs_rule *rule = &selector->commands.items[i - 1];
-        if (covers(rule, command)) /* This rule overrides all earlier rules for first arguments. */
+        /* A rule for the whole command overrides all earlier rules that allow single first arguments. */
+        if (covers(rule, command))
             break;
         if (rule->command == command && bzs_slice_is(argv[1], rule->text.data + rule->argument_at))
             return true;

@@ -19,11 +19,12 @@ enum bzs_key_rights { BZS_MAY_READ = 1, BZS_MAY_WRITE = 2, BZS_MAY_BOTH = 3 };
 
 /** One rule. */
 struct bzs_rule {
-    struct bzs_slice text; /**< A pattern, or the text after + or -. It is owned and zero-terminated. */
-    unsigned rights;       /**< For keys, the ::bzs_key_rights. For commands, 1 means + and 0 means -. */
-    unsigned category;     /**< The category that the rule names. If it is 0, the rule names `command`. */
+    /** A pattern, or the text after + or -. The rule owns this zero-terminated string. */
+    struct bzs_slice text;
+    unsigned rights;   /**< For keys, the ::bzs_key_rights. For commands, 1 means + and 0 means -. */
+    unsigned category; /**< The category that the rule names. If it is 0, the rule names `command`. */
     const struct bzs_command *command;
-    /** The offset in `text` of the only allowed first argument, or 0 if any is allowed. */
+    /** For a rule such as `+select|0`, the offset in `text` of the allowed first argument. Otherwise 0. */
     size_t argument_at;
 };
 
@@ -37,7 +38,7 @@ struct bzs_rules {
 /** One selector. */
 struct bzs_selector {
     struct bzs_rules commands, keys, channels;
-    /** The result of `commands`, as one bit per bzs_command_id(). */
+    /** The commands that the rules in `commands` allow, with one bit for each bzs_command_id(). */
     uint64_t allowed[BZS_COMMAND_ROWS_MAX / 64];
 };
 

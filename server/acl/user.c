@@ -130,7 +130,7 @@ static void remove_password(struct bzs_user *user, size_t index) {
     memmove(&user->passwords[index], &user->passwords[--user->password_count], sizeof(*user->passwords));
 }
 
-/** Remembers the digest of a password that a rule `#sha256` has named. */
+/** If the password was given as a rule `#<sha256>`, stores that digest so that ACL LIST can show it. */
 static void keep_digest(struct bzs_password *password, const struct bzs_guess *guess, char sign) {
     if (sign != '#')
         return;
@@ -232,7 +232,7 @@ static const char *apply_word(struct bzs_user *user, struct bzs_selector *select
     const char *why = BZS_RULE_SYNTAX;
     if (selector == NULL)
         why = apply_rule(user, rule.text, opens_channels);
-    /* The rule's own parenthesis would end the selector when a file is read back. */
+    /* A rule in a selector must not end with ')', which would close the selector when a file is read back. */
     else if (!closes(rule.text))
         why = bzs_selector_apply(selector, rule.text);
     bzs_acl_word_deinit(&rule);
@@ -267,7 +267,7 @@ static bool find_last(struct bzs_user_change *change) {
 bool bzs_user_apply(struct bzs_user *user, struct bzs_user_change *change) {
     change->why = NULL;
     for (change->first = 0; change->first < change->count; change->first = change->last + 1)
-        if (!find_last(change)) /* This error is reported before any other. */
+        if (!find_last(change)) /* An unclosed parenthesis is reported before any other error. */
             return false;
     for (change->first = 0; change->first < change->count; change->first = change->last + 1) {
         struct bzs_slice rule = change->rules[change->first];

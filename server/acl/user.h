@@ -17,19 +17,20 @@
 
 /** One version of a user. */
 struct bzs_user {
-    _Atomic bool is_unrestricted; /**< The user is active and may do everything, so no check is needed. */
-    _Atomic bool is_outdated;     /**< The user was replaced or deleted. */
+    /** This version is current and may do everything, so no check is needed. */
+    _Atomic bool is_unrestricted;
+    _Atomic bool is_outdated; /**< The user was replaced or deleted. */
     bool is_on, needs_no_password;
-    bool ends_logins; /**< This version gets a new id, as if the previous version had been deleted. */
+    bool ends_logins; /**< This version gets a new id, which logs out the clients of the previous version. */
     /** The payload sanitizing flag, or NULL. It is only displayed, because RESTORE always validates. */
     const char *payload_flag;
     uint64_t id;           /**< The id stays the same across versions until the user is deleted. */
-    uint64_t version;      /**< No other version of any user has this number. */
-    struct bzs_slice name; /**< It is zero-terminated. */
+    uint64_t version;      /**< A number that is unique among all versions of all users. */
+    struct bzs_slice name; /**< The name is zero-terminated. */
     struct bzs_password *passwords;
     struct bzs_selector *selectors; /**< The first selector holds the rules outside parentheses. */
     size_t password_count, selector_count;
-    /** This field is last, a cache line away from the fields that every command reads. */
+    /** This field is last, so that updating it does not disturb the cache line that every command reads. */
     _Atomic size_t ref_count;
 };
 
@@ -55,8 +56,8 @@ struct bzs_user *bzs_user_retain(struct bzs_user *user);
 void bzs_user_release(struct bzs_user *user);
 
 /**
- * Applies rules. It is slow if they name passwords and bzs_user_is_sealed() is true. If it returns false, the
- * user may be partly changed.
+ * Applies rules to a user. This is slow if the rules name passwords and bzs_user_is_sealed() is true. After a
+ * failure it returns false, and the user may be partly changed.
  */
 bool bzs_user_apply(struct bzs_user *user, struct bzs_user_change *change);
 
@@ -67,17 +68,17 @@ bool bzs_user_apply(struct bzs_user *user, struct bzs_user_change *change);
 bool bzs_user_set_password(struct bzs_user *user, const struct bzs_password *password);
 
 /**
- * Checks a login password. A password of which only the slow hash is known (a sealed one) is tried only with
- * `may_be_slow`. If no password that was tried matches and the user has sealed ones, the result is
- * ::BZS_MATCH_UNKNOWN, even with `may_be_slow`.
+ * Checks a login password. A password is *sealed* if only its slow hash is known, and such a password is
+ * tried only if `may_be_slow` is true. If nothing matches and the user has sealed passwords, the result is
+ * ::BZS_MATCH_UNKNOWN, even if those were tried.
  */
 enum bzs_match bzs_user_check_password(const struct bzs_user *user, struct bzs_slice password,
                                        bool may_be_slow);
 
-/** Returns true if showing the user has to compute a slow hash first. */
+/** Returns true if a slow password hash must be computed before the user can be displayed, as by ACL LIST. */
 bool bzs_user_is_slow_to_show(const struct bzs_user *user);
 
-/** Returns true if one of its passwords is sealed, which means that only its slow hash is known. */
+/** Returns true if one of the user's passwords is sealed, which means that only its slow hash is known. */
 bool bzs_user_is_sealed(const struct bzs_user *user);
 
 #endif

@@ -22,11 +22,15 @@ void bzs_user_changes_write_deletion(struct bzs_slice name, struct bzs_reply *te
 
 /* ---- Reading the lines ---- */
 
-/** The net effect of a text. It is collected first, so that no intermediate state is ever in force. */
+/**
+ * The net effect of all lines of a text. It is collected before anything is applied, so that clients never
+ * see the state after only some of the lines.
+ */
 struct effect {
     const struct bzs_messages *messages;
     struct bzs_users defined;
-    struct bzs_users deleted; /**< A user is here even if the text defines that name again afterwards. */
+    /** A deleted user stays in this list even if a later line defines the name again. */
+    struct bzs_users deleted;
     struct bzs_slice *rules;
     size_t capacity;
 };
@@ -91,7 +95,7 @@ static bool read_text(struct effect *effect, struct bzs_slice text) {
     return true;
 }
 
-/* ---- Putting them in force ---- */
+/* ---- Activating the users ---- */
 
 static struct bzs_password *find_password(const struct bzs_user *user, const struct bzs_password *password) {
     for (struct bzs_password *own = user->passwords; own < user->passwords + user->password_count; own++)
@@ -110,8 +114,10 @@ static bool accepts_logins_of(const struct bzs_user *user, const struct bzs_user
     return accepts || !before->is_on;
 }
 
-/** Prepares a user that replaces `before`. It decides whether the user's clients are disconnected, and keeps
- * the fast hashes of passwords that have been verified already. */
+/**
+ * Prepares a user to replace its previous version `before`. This decides whether the user's clients are
+ * disconnected, and copies the fast hashes of passwords that have already been verified.
+ */
 static void succeed(struct bzs_user *user, const struct bzs_user *before, bool reviews_logins) {
     user->ends_logins = reviews_logins && !accepts_logins_of(user, before);
     for (size_t i = 0; i < user->password_count; i++) {

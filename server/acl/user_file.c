@@ -19,7 +19,8 @@ struct parser {
     struct bzs_users users;
     struct bzs_slice *words; /**< The words of the current line: the name and the rules. */
     size_t count, capacity;
-    bool is_option;           /**< The line replaces a user of the file, as an option replaces a setting. */
+    /** The line comes from the command line or the environment, so it replaces a user of the file. */
+    bool is_option;
     struct bzs_users options; /**< The users that options have defined. */
 };
 
@@ -70,7 +71,10 @@ static bool add_user(struct parser *parser, struct bzs_slice name) {
     return is_added;
 }
 
-/** As in Redis, quotes mean nothing in the `aclfile`, except for the words of quoting.h. */
+/**
+ * Reads one line of the `aclfile`. As in Redis, quotes are ordinary characters there, except in the words
+ * that quoting.h describes.
+ */
 static bool read_file_line(struct parser *parser, struct bzs_slice line) {
     struct bzs_slice word;
     if (!bzs_slice_next_word(&line, &word) || !bzs_slice_is(word, "user"))
@@ -114,8 +118,9 @@ static bool read_file(struct parser *parser) {
 }
 
 /**
- * Returns true if the quotes in a word of a `user` line are not those of the configuration syntax. ACL LIST
- * shows such words: `o'hara`, `~it's:*`, and a quoted rule at the end of a selector.
+ * Returns true if a word of a `user` line must be taken literally, because its quotes are ordinary characters
+ * and not the quoting of the configuration syntax. ACL LIST prints such words, for example `o'hara`,
+ * `~it's:*`, or a quoted rule before the closing parenthesis of a selector.
  */
 static bool is_verbatim(struct bzs_slice word, bool is_name) {
     char first = word.data[0], last = word.data[word.size - 1];
@@ -225,7 +230,7 @@ static void align_requirepass(struct bzs_access *access, struct bzs_config *conf
     struct bzs_user *user = bzs_access_find(access, BZS_DEFAULT_USER);
     pthread_mutex_lock(&config->mutex);
     if (user->password_count == 1 && bzs_password_is_copy(user->passwords, &config->password)) {
-        /* The user's copy already has its slow hash. */
+        /* The slow hash has already been computed for the user's copy, so the setting reuses it. */
         bzs_password_copy(&config->password, user->passwords);
     } else if (config->has_password && writes_users) {
         config->has_password = false;

@@ -12,8 +12,8 @@
 #include "settings/config.h"
 
 /**
- * Activates all configured users, or none on failure. It wipes the `user` lines, so they can be read only
- * once.
+ * Activates all configured users, or none on failure. It wipes the `user` lines from the configuration in
+ * memory, so they can be loaded only once.
  */
 bool bzs_user_file_load(struct bzs_access *access, struct bzs_config *config,
                         struct bzs_config_error *error_out);

@@ -13,10 +13,14 @@ enum {
     HEAD_SIZE = 32,
     NAME_SIZE = 48,
     ENTRY_OVERHEAD_BYTES = 128,
-    CHANGE_BYTES_MIN = 4096, /* A log with fewer bytes of changes is never long. */
+    /* The log counts as long once its changes exceed its first entry by this many bytes. */
+    CHANGE_BYTES_MIN = 4096,
 };
 
-/** The range of the entries, and the bytes of the first entry and of the later ones. */
+/**
+ * The head of the log, which is an attachment of its own. It holds the serial numbers of the first and last
+ * entry, the size of the first entry, and the total size of the later entries.
+ */
 struct head {
     uint64_t first, last, whole_bytes, change_bytes;
 };
@@ -77,7 +81,7 @@ blitzdb_status bzs_user_log_read(blitzdb *db, struct bzs_raft_status *raft_statu
     blitzdb_status status = role != BZS_ROLE_NONE ? read_head(db, &head) : BLITZDB_BUSY;
     if (status != BLITZDB_OK)
         return status;
-    if (head.last < applied) /* The data is older than the users that are in force. */
+    if (head.last < applied) /* This member's data is older than its active users. */
         return BLITZDB_BUSY;
     update_out->leads = role >= BZS_ROLE_LEADER;
     update_out->serial = head.last;
@@ -98,7 +102,10 @@ blitzdb_status bzs_user_log_read(blitzdb *db, struct bzs_raft_status *raft_statu
 enum bzs_user_verdict bzs_user_log_verdict(struct bzs_raft_status *raft_status,
                                            const struct bzs_user_update *update) {
     struct bzs_commit_progress progress = bzs_raft_status_progress(raft_status, update->role_epoch, 0);
-    /* The earliest time ignores the lease and the lag, because committed changes stay committed. */
+    /*
+     * Passing the earliest possible time checks only the role epoch, and ignores the leader's lease and a
+     * follower's lag. Those do not matter here, because committed changes stay committed.
+     */
     if (!bzs_raft_status_is_fresh(raft_status, update->role_epoch, INT64_MIN))
         return BZS_USERS_VOID;
     return progress.committed >= update->position ? BZS_USERS_COMMITTED : BZS_USERS_PENDING;
@@ -122,7 +129,7 @@ static blitzdb_status append_locked(blitzdb *db, uint64_t after, struct bzs_slic
         status = write_head(db, &head);
     for (uint64_t serial = old.first; status == BLITZDB_OK && serial < head.first; serial++)
         if (blitzdb_attachment_set(db, entry_name(serial, name), NULL, 0) != BLITZDB_OK)
-            break; /* The remaining entries only waste their memory. */
+            break; /* The entries that are left are never read again, and only waste memory. */
     return status;
 }
 

@@ -4,11 +4,13 @@
  * take effect.
  *
  * Each entry of the log is a text with a serial number. The first entry describes all users, and each later
- * entry describes one change, so a change costs only its own size. Once the changes outweigh the first entry,
- * the leader appends all users again, which removes the older entries. docs/file-formats.md has the format.
+ * entry describes one change, so a change costs only its own size. Once the changes together are larger than
+ * the first entry, the leader appends all users again, which removes the older entries. docs/file-formats.md
+ * has the format.
  *
- * A leader's data contains uncommitted changes, and the data of a member without a role may be incomplete. A
- * member therefore reads an update first, and applies it only once bzs_user_log_verdict() allows that.
+ * A leader's data contains uncommitted changes, and the data of a member that is neither leader nor follower
+ * yet may be incomplete. A member therefore reads an update first, and applies it only once
+ * bzs_user_log_verdict() allows that.
  *
  * This module does not interpret the texts, and uses no threads or sockets, so that the simulation can run
  * it.
@@ -23,12 +25,12 @@
 
 /** The entries that a member has not applied yet. */
 struct bzs_user_update {
-    uint64_t role_epoch; /**< The role epoch in which the log was read. */
+    uint64_t role_epoch; /**< The role epoch (raft/consensus/raft_status.h) in which the log was read. */
     uint64_t position;   /**< The database position that has to be committed first, or 0. */
     uint64_t serial;     /**< The serial number of the last entry, or 0 if the group has no log yet. */
     bool leads;
     bool is_whole; /**< The text describes all users, and not only changes. */
-    bool is_long;  /**< The leader should append all users again. */
+    bool is_long;  /**< The log has grown long, so the leader should append all users again to shorten it. */
     char *text;    /**< The entries one after another, or NULL if there are none. The caller frees it. */
     size_t size;
 };

@@ -9,7 +9,7 @@ enum { FLAGS_MAX = 3 };
 /** A list of words that is being written. */
 struct words {
     struct bzs_reply text;
-    bool is_line; /**< the words will be read back as rules */
+    bool is_line; /**< The words will be parsed as rules again. */
     bool quotes, needs_space;
 };
 
@@ -45,7 +45,7 @@ static void put_keys(struct words *words, const struct bzs_rules *rules) {
         put(words, "~", "*");
     for (size_t i = 0; i < rules->count; i++) {
         const struct bzs_rule *rule = &rules->items[i];
-        /* When the line is read back, any pattern after ~* would be refused. */
+        /* `~*` is written as `%RW~*` here, because the parser would refuse any pattern that follows `~*`. */
         bool is_star = words->is_line && rule->rights == BZS_MAY_BOTH && bzs_slice_is(rule->text, "*");
         put(words, is_star ? "%RW~" : signs[rule->rights], rule->text.data);
     }
@@ -78,7 +78,7 @@ static size_t flags_of(const struct bzs_user *user, const char *flags_out[FLAGS_
 
 /**
  * Writes `resetpass` and `resetkeys` where they are needed, because every server starts with a default user
- * that has `nopass ~*`, and ACL SETUSER only adds to that.
+ * that has `nopass ~*`, and these would remain if the line were passed to ACL SETUSER.
  */
 static void put_resets(struct words *words, const struct bzs_user *user) {
     if (user->password_count == 0 && !user->needs_no_password)
