@@ -34,7 +34,8 @@ struct bzs_stream {
     bool has_fragment : 1;   /**< The transport holds input that it cannot decode yet. */
     bool has_unsent : 1;     /**< The transport has buffered output, so call `send` even without data. */
     bool is_sentinel : 1;    /**< The stream was accepted on `sentinel-port`. */
-    bool needs_login : 1;    /**< The handshake has just ended, and `tls-auth-clients-user` is on. */
+    /** The handshake has just ended, so `tls-auth-clients-user` may now log the client in. */
+    bool needs_login : 1;
 };
 
 /** The functions of one transport. */

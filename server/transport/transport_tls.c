@@ -39,7 +39,10 @@ enum { ENCRYPTED_MAX = 64 * 1024 }; /* The maximum number of plaintext bytes tha
 _Static_assert(BZS_STREAM_ROOM_MIN > RECORD_SIZE_MAX, "a fragment can be completed");
 
 struct channel {
-    /** The stream points to this field, so plain streams need no pointer to a channel. */
+    /**
+     * The stream's `transport` points to this field, which is how a stream finds its channel. So streams need
+     * no extra pointer.
+     */
     struct bzs_transport transport;
     struct bzs_tls *tls;
     struct bzs_tls_peer peer;
@@ -47,8 +50,9 @@ struct channel {
     struct bzs_input fragment, unsent;
     /** The plaintext size of `unsent`. These bytes count as sent once `unsent` is empty. */
     size_t encrypted;
-    int fd; /**< The original socket, even if the stream has handed it over. */
-    /** `unsent` could not grow. Between records, GnuTLS mistakes that for a full socket. */
+    /** The original socket. It differs from the stream's `fd` once that socket has been handed over. */
+    int fd;
+    /** `unsent` could not grow. This is recorded because GnuTLS may treat the error like a full socket. */
     bool lacks_memory;
     bool is_closed;   /**< The channel has failed or has sent close_notify, and processes no more records. */
     bool is_canceled; /**< The peer has sent user_canceled and reads no more, so output is discarded. */
@@ -104,8 +108,8 @@ static void fail_by_alert(struct bzs_stream *stream, gnutls_alert_description_t 
 
 /**
  * Returns true if the peer has sent the alert user_canceled. Java closes a TLS 1.3 connection with the alert
- * user_canceled and then close_notify. RFC 8446, 6.1 makes both closure alerts, but GnuTLS 3.7 reports the
- * first as fatal and encrypts no more data after it.
+ * user_canceled and then close_notify. RFC 8446, 6.1 defines both as closure alerts, but GnuTLS 3.7 reports
+ * the first as fatal and encrypts no more data after it.
  */
 static bool is_user_canceled(const struct channel *channel, ssize_t result) {
     return (result == GNUTLS_E_FATAL_ALERT_RECEIVED || result == GNUTLS_E_WARNING_ALERT_RECEIVED) &&
@@ -181,7 +185,7 @@ static size_t find_record(struct bzs_stream *stream, const unsigned char *bytes,
     } else if (stream->is_handshaking && bytes[0] == ALERT_TYPE && needed == HEAD_SIZE + 2 &&
                needed <= size) {
         /*
-         * OpenSSL 3.0 rejects a certificate with an unencrypted alert, which GnuTLS would call a damaged
+         * OpenSSL 3.0 rejects a certificate with an unencrypted alert, which GnuTLS would report as a damaged
          * record.
          */
         fail_by_alert(stream, bytes[HEAD_SIZE + 1]);

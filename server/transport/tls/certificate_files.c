@@ -16,7 +16,10 @@ static bool contains(const struct file *file, const char *text) {
     return memmem(file->bytes.data, file->bytes.size, text, strlen(text)) != NULL;
 }
 
-/** Windows PowerShell redirects output as UTF-16. PEM is ASCII, so removing the zero bytes converts it. */
+/**
+ * Converts a PEM file from UTF-16, which Windows PowerShell writes when output is redirected. PEM is ASCII,
+ * so it is enough to remove the zero bytes.
+ */
 static void convert_utf16(gnutls_datum_t *bytes) {
     static const char begin[] = "-\0B\0E\0G\0I\0N\0 ";
     unsigned size = 0;
@@ -45,7 +48,10 @@ static void file_close(struct file *file) {
     (*bzs_gnutls.free)(file->bytes.data);
 }
 
-/** Recognizes the containers that other tools write. Returns how to convert one, or else `otherwise`. */
+/**
+ * Returns advice on converting the file if it is in a known but unsupported format, such as PKCS #12. For any
+ * other file it returns `otherwise`.
+ */
 static const char *explain(const struct file *file, const char *otherwise) {
     static const char pkcs7_data[] = "\x2a\x86\x48\x86\xf7\x0d\x01\x07\x01"; /* 1.2.840.113549.1.7.1 */
     static const char pkcs7_signed[] = "\x2a\x86\x48\x86\xf7\x0d\x01\x07\x02";

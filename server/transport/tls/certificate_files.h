@@ -17,7 +17,7 @@
 struct bzs_key_pair_files {
     const char *certificate_path, *key_path;
     const char *password; /**< the password of the key, or NULL */
-    bool owns_process;    /**< libcrypto may be loaded; see libcrypto.h */
+    bool owns_process;    /**< If true, libcrypto may be loaded; see libcrypto.h. */
 };
 
 /** Which part of a key pair could not be used. */

@@ -110,7 +110,9 @@ static const char *priority_at(const struct choice *choice, size_t index) {
     return (choice->chosen >> cipher & 1) != 0 ? ciphers[cipher].priority : "";
 }
 
-/** Returns the GnuTLS profile that demands as much of a peer's certificates as `@SECLEVEL` does in OpenSSL.
+/**
+ * Returns the GnuTLS profile that checks a peer's certificates as strictly as the `@SECLEVEL` in an OpenSSL
+ * cipher list.
  */
 static const char *profile_of(const char *list) {
     static const char keyword[] = "@SECLEVEL=";
@@ -121,8 +123,9 @@ static const char *profile_of(const char *list) {
 }
 
 /**
- * The strings for both versions enable all configured versions. GnuTLS needs that to tell a TLS 1.2 client
- * that TLS 1.3 was available, which protects against downgrades (RFC 8446, 4.1.3).
+ * The priority string for each TLS version enables all configured versions, not only its own. GnuTLS needs
+ * that to tell a TLS 1.2 client that TLS 1.3 was available, which protects against downgrades (RFC 8446,
+ * 4.1.3).
  */
 const char *bzs_tls_priority(const struct bzs_tls_settings *settings, bool has_rsa_key,
                              enum bzs_tls_version version, char text_out[BZS_TLS_PRIORITY_SIZE]) {

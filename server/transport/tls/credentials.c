@@ -89,7 +89,10 @@ static bool take_chain(struct bzs_credentials *credentials) {
     return true;
 }
 
-/** As with OpenSSL, a certificate that is alone in its file gets its intermediates from the authorities. */
+/**
+ * Adds the intermediate certificates from the trusted authorities to the chain. As in OpenSSL, this is done
+ * if the certificate file holds only the server's certificate.
+ */
 static bool complete_chain(struct bzs_credentials *credentials, gnutls_x509_crt_t last) {
     for (unsigned *count = &credentials->chain_count;
          *count < BZS_CHAIN_MAX && bzs_gnutls.certificate_get_issuer(credentials->all, last, &last, 0) >= 0 &&

@@ -8,7 +8,7 @@ struct bzs_libcrypto bzs_libcrypto;
 
 static bool is_loaded;
 
-/** Loads libcrypto and disables its cleanup at exit, when a thread may still be signing. */
+/** Loads libcrypto. Its cleanup at exit is disabled, because another thread may still be signing then. */
 static void load(void) {
 #define NAME(name) #name "\0"
     char load_error[BZS_LOADER_TROUBLE_SIZE];

@@ -2,8 +2,8 @@
  * @file
  * @brief OpenSSL's libcrypto, which is optional and is loaded when it is first needed.
  *
- * It must not be loaded inside another program, which may have another OpenSSL built in, or may shut down the
- * one that both would share. Include this file only if BZS_HAS_LIBCRYPTO is true.
+ * A server that is embedded in a host program must not load it. The host may have another OpenSSL built in,
+ * or may shut down a libcrypto that both would share. Include this file only if BZS_HAS_LIBCRYPTO is true.
  */
 #ifndef BLITZDB_SERVER_TLS_LIBCRYPTO_H
 #define BLITZDB_SERVER_TLS_LIBCRYPTO_H

@@ -30,7 +30,7 @@ static bool visit_common_name(gnutls_x509_crt_t certificate, bzs_name_visitor *v
 
 /**
  * Visits the URIs among a certificate's subject alternative names. `size_max` is the size of the certificate,
- * which no name in it can reach.
+ * and so an upper bound for the size of each name.
  */
 static bool visit_uris(gnutls_x509_crt_t certificate, size_t size_max, bzs_name_visitor *visit, void *user) {
     char *name = malloc(size_max);

@@ -31,7 +31,10 @@ static bool enter_structure(gnutls_datum_t *der) {
     return take_element(&outer, DER_SEQUENCE, der) && take_element(der, DER_INTEGER, &version);
 }
 
-/** Finds the secret in an ECPrivateKey (RFC 5915), or in PKCS #8 (RFC 5958) around that or an EdDSA key. */
+/**
+ * Finds the secret number in an ECPrivateKey (RFC 5915), or in a PKCS #8 structure (RFC 5958) that wraps an
+ * ECPrivateKey or an EdDSA key.
+ */
 static bool find_secret(gnutls_datum_t der, gnutls_datum_t *secret_out) {
     gnutls_datum_t algorithm, inner;
     if (!enter_structure(&der))
@@ -101,7 +104,7 @@ static int decode_by_gnutls(const struct bzs_encoded_key *encoded, gnutls_x509_p
     without_password.password = NULL;
     int code = attempt(import_directly, encoded, key_out);
     if (code < 0 && encoded->password != NULL && attempt(import_directly, &without_password, key_out) >= 0)
-        return 0; /* given a password, GnuTLS assumes that a key in DER is encrypted */
+        return 0; /* The key was not encrypted. Given a password, GnuTLS assumes that a key in DER is. */
     if (code >= 0)
         return code;
     int second = attempt(import_with_certificate, encoded, key_out);

@@ -20,7 +20,7 @@ struct bzs_encoded_key {
     gnutls_x509_crt_fmt_t format;
     const char *password; /**< the password of the key, or NULL */
     gnutls_x509_crt_t certificate;
-    bool owns_process; /**< libcrypto may be loaded; see libcrypto.h */
+    bool owns_process; /**< If true, libcrypto may be loaded; see libcrypto.h. */
 };
 
 /** Returns a GnuTLS status. On success the caller owns `key_out`. */

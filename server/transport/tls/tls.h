@@ -17,15 +17,18 @@ struct bzs_tls {
     pthread_mutex_t mutex;           /**< No other lock is taken under it. */
     struct bzs_tls_context *context; /**< Guarded by the mutex. It is NULL if TLS is off. */
 
-    /* Used only by bzs_tls_reload_if_changed() */
+    /* Only bzs_tls_reload_if_changed() uses these fields. */
     int64_t checked_ms;
     uint64_t checked_fingerprint;
 
-    /* Atomic */
+    /* These fields are atomic. */
     _Atomic unsigned handshaking; /**< The number of connections whose handshake is not complete. */
     _Atomic uint64_t handshakes, resumed, failures, reload_failures;
     _Atomic int64_t expires_s; /**< The Unix time at which the certificate expires. */
-    /** Limits the rate of warnings. Each warning moves this time one second further into the future. */
+    /**
+     * Limits the rate of warnings. Each warning advances this time by one second, and warnings stop while it
+     * is too far in the future.
+     */
     _Atomic int64_t quiet_ms;
 };
 
@@ -40,8 +43,8 @@ bool bzs_tls_load(struct bzs_tls *tls, const struct bzs_tls_settings *settings);
 
 /**
  * Loads the files again if `tls-auto-reload-interval` has passed and they have changed. If they cannot be
- * used, the previous context stays and the log gets one warning for each state of the files. The caller must
- * ensure that no other thread changes the settings or adopts a context meanwhile.
+ * used, the previous context stays and a warning is logged once, until the files change again. The caller
+ * must ensure that no other thread changes the settings or adopts a context meanwhile.
  */
 void bzs_tls_reload_if_changed(struct bzs_tls *tls, const struct bzs_tls_settings *settings);
 

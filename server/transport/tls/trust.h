@@ -27,7 +27,8 @@ void bzs_trust_init(struct bzs_trust *trust);
 void bzs_trust_deinit(struct bzs_trust *trust);
 
 /**
- * Returns NULL if the peer's certificate is valid, and otherwise the reason. `is_server` is the peer's role.
+ * Returns NULL if the peer's certificate is valid, and otherwise the reason. `is_server` says that the peer
+ * is the TLS server.
  */
 const char *bzs_trust_verify(struct bzs_trust *trust, gnutls_session_t session, bool is_server);
 
