@@ -5,8 +5,8 @@
 #include "settings/config_guest.h"
 
 /**
- * Converts a setting to a limit for the library, where 0 means the default, so 1 is the lowest limit. OBJECT
- * ENCODING applies the setting too.
+ * Converts a setting to a limit for the library. The library reads 0 as its default, so a setting of 0
+ * becomes 1. OBJECT ENCODING still reports correctly, because it also checks the setting itself.
  */
 static uint32_t to_limit(int64_t setting) {
     return setting < 1 ? 1 : setting < UINT32_MAX ? (uint32_t)setting : UINT32_MAX;

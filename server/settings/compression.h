@@ -9,7 +9,9 @@
 
 #include "settings/config_place.h"
 
-/** Finds the codec for a value of the setting. If its library is missing, it refuses and names the package.
+/**
+ * Finds the codec for a value of the setting. If the codec's shared library is missing, it returns false with
+ * an error that names the package to install.
  */
 bool bzs_compression_find(int64_t choice, const struct bzs_config_place *place,
                           const blitzdb_codec **codec_out);

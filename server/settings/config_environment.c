@@ -1,4 +1,4 @@
-/** Reads settings from environment variables, which are named after them: BLITZDB_MAXMEMORY. */
+/** Reads settings from environment variables, which are named after the settings, as in BLITZDB_MAXMEMORY. */
 #include <regex.h>
 #include <stdio.h>
 #include <string.h>
@@ -90,7 +90,10 @@ static bool read_variable(struct bzs_config *config, char *variable, const char 
     char name[NAME_SIZE], *value = strchr(variable, '=') + 1;
     name_variable(setting, name, sizeof(name));
     const struct bzs_config_place place = {.source = name, .error = error};
-    /* This happens with a file of variables that has CRLF, or a secret that was written by echo. */
+    /*
+     * A line break usually comes from an environment file with CRLF endings, or from a secret that was
+     * written with echo.
+     */
     if (strpbrk(value, "\r\n") != NULL)
         bzs_config_warn(config, "%s contains a line break, which counts as part of its value", name);
     bool is_applied = bzs_config_apply_text(config, &place, setting, value);
@@ -115,16 +118,19 @@ bool bzs_config_read_environment(struct bzs_config *config, struct bzs_config_er
 static const char *misspelt_setting(const char *name) {
     enum { TWO_MISTAKES_FROM = 10 };
     size_t size = strlen(name);
-    /* These are ordinary words in scripts and clients, although one letter away from a setting. */
+    /*
+     * These words are one letter away from a setting, but scripts and clients use them for their own
+     * variables.
+     */
     if (size < 3 || bzs_slice_is_among(bzs_slice_of(name), "bin database"))
         return NULL;
     return bzs_config_nearest_name(name, size < TWO_MISTAKES_FROM ? 1 : 2);
 }
 
 /**
- * Returns the secret setting that a variable NAME_FILE refers to if that setting is unset, and otherwise
- * NULL. Many container images read a secret from such a file, but this server would start without the
- * intended password.
+ * If a variable names a secret setting followed by `_FILE`, and that setting is unset, returns the setting's
+ * name. Otherwise returns NULL. Many container images read a secret from such a file. This server does not,
+ * and would start without the intended password.
  */
 static const char *unread_secret(const struct bzs_config *config, const char *name) {
     const char *secret = bzs_config_secret_at_start(name);

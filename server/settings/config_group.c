@@ -11,7 +11,9 @@
 
 enum { PORT_DISTANCE = 10000, SECRET_SIZE_MIN = 16 };
 
-/** The configuration to check, and the place to report for a setting that was not given. */
+/**
+ * The configuration to check, and the source location that errors name if a setting was not given explicitly.
+ */
 struct check {
     struct bzs_config *config;
     const struct bzs_config_place *otherwise;
@@ -117,7 +119,10 @@ static bool suits_member(const struct check *check) {
     return true;
 }
 
-/** Returns true if the name fits into the space-separated `+switch-master` and the comma-separated INFO. */
+/**
+ * Returns true if a name can be used as the Sentinel master name. It must have no spaces or commas, because
+ * those separate the fields of `+switch-master` and of INFO.
+ */
 static bool is_master_name(const char *name) {
     size_t size = name != NULL ? strlen(name) : 0;
     for (size_t i = 0; i < size; i++)
@@ -164,8 +169,8 @@ static bool suits_conversion(const struct check *check) {
 /* ---- Addresses ---- */
 
 /**
- * Returns true if a word of `bind` may cover the host. It returns false only if that is certain without
- * resolving a name.
+ * Returns true if one address in `bind` may include the host. It returns false only if the mismatch is
+ * certain without resolving a name.
  */
 static bool covers(const char *word, const char *host) {
     int family = bzs_host_family(host);
@@ -210,8 +215,8 @@ const char *bzs_group_complete_address(const struct bzs_group_settings *group, c
 }
 
 /**
- * Completes this server's address. An address with both ports is not checked, because they may be forwarded
- * to this server.
+ * Completes this server's address. An address that names both ports is not compared with `port` and `bind`,
+ * because it may be forwarded to this server.
  */
 static const char *complete_own(struct bzs_config *config, char text_out[BZS_ADDRESS_TEXT_SIZE]) {
     struct bzs_group_settings *group = &config->group;

@@ -51,7 +51,7 @@ static bool parse_copy(struct bzs_config *config, const struct bzs_config_place 
     if (copy == NULL)
         return bzs_config_refuse(place, "out of memory");
     bool parsed = bzs_config_parse(config, place->source, copy, strlen(text), place->error);
-    explicit_bzero(copy, strlen(text)); /* there may be a password in it */
+    explicit_bzero(copy, strlen(text)); /* The text may contain a password. */
     free(copy);
     return parsed;
 }

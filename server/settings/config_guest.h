@@ -3,8 +3,9 @@
  * @brief The settings of a guest, which is a server embedded in a host program. The host owns the process and
  * the database.
  *
- * Settings of the process are refused. Settings of the database show what the host has chosen. If the host's
- * text names such a setting, the server controls it instead, and its clients can change it.
+ * Settings that affect the whole process are refused. Settings of the database, such as `maxmemory`, only
+ * show what the host has chosen. But if the host names such a setting in the text that it passes to
+ * blitzdb_serve(), the server controls that setting, and clients can change it.
  */
 #ifndef BLITZDB_SERVER_CONFIG_GUEST_H
 #define BLITZDB_SERVER_CONFIG_GUEST_H
@@ -13,7 +14,7 @@
 
 #include "settings/config.h"
 
-/** Reads the host's text into a configuration that has the defaults and its `host_db`. */
+/** Reads the host's settings text. `config` must already hold the defaults and its `host_db`. */
 bool bzs_config_guest_read(struct bzs_config *config, const char *text, struct bzs_config_error *error_out);
 
 /** Returns true if the host's text names this setting. */

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Refuses the values of settings without effect that could lose data, widen access or misdirect
- * clients.
+ * @brief Checks the Redis settings that this server accepts but ignores. A value is refused if ignoring it
+ * could lose data, widen access or misdirect clients.
  *
  * Whether a value is harmless depends on other settings. For example, a server outside a Raft group redirects
  * no client, so the address that it should announce does not matter. The rules therefore run after all
@@ -14,7 +14,7 @@
 #include "settings/config_place.h"
 #include "settings/endpoint.h"
 
-/** The configuration, and the own address and endpoint if the server is a member of a group. */
+/** The configuration. If the server is a member of a Raft group, this also holds its address and endpoint. */
 struct context {
     const struct bzs_config *config;
     bool is_member;
@@ -38,13 +38,13 @@ static const char *check_min_replicas(const struct context *context, const char 
     int64_t wanted;
     if (lag == NULL)
         lag = bzs_config_inert_value(config, "min-slaves-max-lag");
-    if (lag != NULL && is_number(lag, 0)) /* that turns the requirement off in Redis */
+    if (lag != NULL && is_number(lag, 0)) /* In Redis, a lag of 0 turns the requirement off. */
         return NULL;
     if (!context->is_member)
         return "this server has no replicas and would acknowledge writes all the same; leave it out, or set "
                "up a "
                "'group', which acknowledges a write once a majority has it";
-    /* A server that joins a group makes it one of at least two members. */
+    /* With `group-join` the size of the group is unknown, but it has at least two members. */
     unsigned members = config->group.members != NULL ? config->group.contact_count : 2;
     if (bzs_config_parse_number(value, &wanted) && wanted <= members / 2)
         return NULL;
@@ -112,7 +112,7 @@ static const char *check_client_port(const struct context *context, const char *
 }
 
 static const char *check_plain_port(const struct context *context, const char *value) {
-    if (is_number(value, context->endpoint.tls_port)) /* Redis 6 announces its TLS port under this name too */
+    if (is_number(value, context->endpoint.tls_port)) /* Redis 6 uses this setting for its TLS port too. */
         return NULL;
     return check_client_port(context, value, context->endpoint.plain_port);
 }

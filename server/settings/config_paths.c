@@ -1,6 +1,7 @@
 /**
- * Redis changes into `dir`, so its relative paths start there. This server keeps its working directory, and
- * looks inside `dir` only for a path that does not work from the working directory.
+ * Resolves relative paths. Redis changes its working directory to `dir`, so its relative paths start there.
+ * This server keeps its working directory, and looks inside `dir` only for a path that does not exist
+ * relative to the working directory.
  */
 #include <libgen.h>
 #include <stdio.h>
@@ -9,7 +10,7 @@
 
 #include "settings/config_place.h"
 
-/* The server creates some of the files, so only their directory has to exist. */
+/* The settings that are paths. For a file that the server creates, only the directory has to exist. */
 static const struct path_setting {
     const char *name;
     bool is_created;
@@ -31,7 +32,7 @@ bool bzs_config_is_path_in_dir(const struct bzs_config *config, const char *name
 }
 
 static bool find(const struct path_setting *setting, const char *path, struct stat *status_out) {
-    char copy[BZS_CONFIG_VALUE_SIZE]; /* dirname() changes it */
+    char copy[BZS_CONFIG_VALUE_SIZE]; /* dirname() modifies its argument. */
     snprintf(copy, sizeof(copy), "%s", path);
     return stat(setting->is_created ? dirname(copy) : copy, status_out) == 0;
 }

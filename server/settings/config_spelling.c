@@ -1,4 +1,4 @@
-/** Finds the setting that a misspelt name stands for. */
+/** Finds the setting that a misspelt name was probably meant to be. */
 #include <string.h>
 
 #include "base/slice.h"

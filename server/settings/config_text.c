@@ -5,7 +5,9 @@
 #include "base/words.h"
 #include "settings/config_place.h"
 
-/** Returns true if a text ends with a separate backslash, which in other formats continues the line. */
+/**
+ * Returns true if a text ends with a blank and a backslash, which continues the line in other file formats.
+ */
 static bool is_continued(const char *text, const char *end) {
     while (end > text && strchr(" \t\r", end[-1]) != NULL)
         end--;
@@ -32,7 +34,8 @@ bool bzs_config_split(const struct bzs_config_place *place, char *text, char *en
             cursor++;
         start[word.size] = '\0';
         line_out->words[line_out->count++] = start;
-        if (line_out->count == 1 && bzs_slice_is(word, "user")) { /* A user may have any number of rules. */
+        /* The rest of a `user` line stays one word, because it may have any number of rules. */
+        if (line_out->count == 1 && bzs_slice_is(word, "user")) {
             *end = '\0';
             line_out->words[line_out->count++] = cursor;
             return true;

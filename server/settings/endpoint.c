@@ -23,8 +23,9 @@ static void copy_host(const char *host, char host_out[BZS_HOST_SIZE]) {
 }
 
 /**
- * Returns the port of one kind at the host of `group-address`. The port in that address may be a forwarded
- * one, so it stands for this kind unless it is the port of the other kind.
+ * Returns the plain or TLS port at which this member is reached on the host of `group-address`. `this_kind`
+ * is the configured port of the wanted kind, and `other_kind` is the other one. The port in `group-address`
+ * may be forwarded, so it is used unless it equals `other_kind` or the wanted port is not open.
  */
 static int direct_port(int address_port, int this_kind, int other_kind) {
     return this_kind == 0 || address_port == other_kind ? this_kind : address_port;

@@ -28,8 +28,8 @@ bool bzs_member_address_parse(const char *text, struct bzs_member_address *addre
 void bzs_member_address_show(const struct bzs_member_address *address, char text_out[BZS_ADDRESS_TEXT_SIZE]);
 
 /**
- * Writes the canonical form of an address that an operator gave. A missing client port is that of the `own`
- * address, and a missing member port keeps the distance between its two ports. Returns NULL or the error.
+ * Writes the canonical form of an address that an operator gave. A missing client port is taken from `own`. A
+ * missing member port is as far from the client port as it is in `own`. Returns NULL or the error.
  */
 const char *bzs_member_address_complete(const char *text, const char *own,
                                         char text_out[BZS_ADDRESS_TEXT_SIZE]);

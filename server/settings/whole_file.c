@@ -29,7 +29,10 @@ char *bzs_whole_file_read(const char *path, size_t *size_out) {
     return text;
 }
 
-/** Makes the rename durable. The file is in place already, so that a failure is none of the rewriting. */
+/**
+ * Syncs the directory to make the rename durable. A failure is ignored, because the new file is already in
+ * place.
+ */
 static void sync_folder(const char *path) {
     char folder[BZS_CONFIG_VALUE_SIZE];
     const char *slash = strrchr(path, '/');
