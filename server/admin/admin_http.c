@@ -48,7 +48,7 @@ static enum MHD_Result answer_metrics(struct MHD_Connection *connection, struct 
     return result;
 }
 
-/** Why commands are not served as they should be; NULL: they are. */
+/** Returns the reason why the server is not ready to serve commands, or NULL if it is ready. */
 static const char *find_trouble(struct bzs_server *server) {
     struct bzs_save_status saves;
     if (atomic_load(&server->stopping))
@@ -110,14 +110,14 @@ static enum MHD_Result handle(void *user, struct MHD_Connection *connection, con
     return bzs_console_http_post(http->network, http->relays, &request);
 }
 
-/** Room for an address of either kind. */
+/** An IPv4 or IPv6 socket address. */
 union address {
     struct sockaddr any;
     struct sockaddr_in v4;
     struct sockaddr_in6 v6;
 };
 
-/** Reads a numeric address; false if it is none. */
+/** Parses a numeric IPv4 or IPv6 address. Returns false for any other text. */
 static bool read_address(const char *text, uint16_t port, union address *address_out) {
     *address_out = (union address){.v4 = {.sin_family = AF_INET, .sin_port = htons(port)}};
     if (inet_pton(AF_INET, text, &address_out->v4.sin_addr) == 1)
@@ -141,8 +141,9 @@ static struct bzs_admin_http *create(struct bzs_network *network) {
 }
 
 /**
- * Makes the kernel hold a new connection back until its first bytes have arrived. Otherwise a burst of other
- * connections could push a health check out between its connect() and its send().
+ * Makes the kernel hold a new connection back until its first bytes have arrived. Otherwise a burst of new
+ * connections could make a health check the oldest connection, which is closed (http_connections.h), before
+ * it has sent its request.
  */
 static void defer_accept(struct MHD_Daemon *daemon) {
     const union MHD_DaemonInfo *info = bzs_mhd.get_daemon_info(daemon, MHD_DAEMON_INFO_LISTEN_FD);
@@ -151,7 +152,7 @@ static void defer_accept(struct MHD_Daemon *daemon) {
         (void)setsockopt(info->listen_fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &seconds, sizeof(seconds));
 }
 
-/** Sets `daemon`, which stays NULL if the port cannot be opened. */
+/** Starts libmicrohttpd and sets `http->daemon`, which stays NULL if the port cannot be opened. */
 static void start_daemon(struct bzs_admin_http *http, union address *address, uint16_t port) {
     /*
      * This selects epoll. With poll(), libmicrohttpd would parse every unfinished request again in each

@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief The HTTP requests of the web console. Each gets its response at once, so the page polls for replies.
+ * @brief The HTTP requests of the web console. No request waits for a command's reply, so the page polls for
+ * replies.
  *
  *     GET  /, /NAME            returns a file of the page
  *     POST /session/open       connects like any other client, and returns a token
- *     POST /session/exchange   sends the body to the session and returns its output, or 410 after its end
+ *     POST /session/exchange   sends the body to the session and returns its output, or 410 if it has ended
  *     POST /session/close      disconnects
  *
  * The page sends the token in the header Console-Token.

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* All responses have the same origin as the console, so all of them carry its security headers. */
+/* Every response carries the console's security headers, because all paths share the console's origin. */
 static const char *const headers[][2] = {
     {"Content-Security-Policy",
      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
@@ -12,7 +12,7 @@ static const char *const headers[][2] = {
     {"X-Content-Type-Options", "nosniff"},
     {"Cross-Origin-Resource-Policy", "same-origin"},
     {"Cache-Control", "no-store"},
-    /* Browsers would otherwise occupy the few connections that /metrics needs too. */
+    /* Without this header, browsers would keep open the few connections that /metrics needs too. */
     {"Connection", "close"},
 };
 

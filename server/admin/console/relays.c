@@ -18,7 +18,7 @@ struct relay {
 };
 
 struct bzs_relays {
-    /* Constant */
+    /* These fields are constant. */
     int64_t idle_ms;
     struct bzs_job_pool *jobs;
 
@@ -36,7 +36,10 @@ static void drop(struct bzs_relays *relays, struct relay *relay) {
     *relay = relays->open[--relays->count];
 }
 
-/** Closes the idle relays, and schedules itself for the time at which the next one can be idle. */
+/**
+ * Closes the idle relays. The job then schedules itself for the earliest time at which another relay can
+ * become idle.
+ */
 static void close_idle(struct bzs_job *job) {
     struct bzs_relays *relays = BZS_LINK_OWNER(job, struct bzs_relays, idle_job);
     int64_t next_ms = relays->idle_ms;
@@ -74,7 +77,7 @@ void bzs_relays_destroy(struct bzs_relays *relays) {
 
 /**
  * Returns true if another relay can be opened. A relay whose session has ended keeps its last output for the
- * page, but is closed here when its place is needed.
+ * page, but this function closes such a relay if the limit has been reached.
  */
 static bool make_room(struct bzs_relays *relays) {
     for (size_t i = 0; relays->count == BZS_RELAYS_MAX && i < relays->count; i++) {
