@@ -12,8 +12,9 @@
 
 enum {
     SCAN_KEYS = 1024,
-    POLL_MS = 50,        /* A backup that waits for its client checks this often whether it has to end. */
-    HEARTBEAT_MS = 1000, /* A framed stream is never silent for longer, even if the encoder writes nothing. */
+    /* While a backup waits for its client, it checks at this interval whether it has to abort. */
+    POLL_MS = 50,
+    HEARTBEAT_MS = 1000, /* A framed stream sends a chunk at least this often, even if the chunk is empty. */
     ERROR_SIZE = 512,
 };
 
@@ -27,7 +28,8 @@ struct bzs_backup {
 
     struct bzs_point_in_time point;
     struct bzs_pace pace;
-    uint64_t reported_bytes; /**< Its part of the server's `backups.memory_bytes`. */
+    /** The amount that this backup has added to the server's `backups.memory_bytes`. */
+    uint64_t reported_bytes;
 
     struct bzs_chunks *chunks;
     char *at, *end;  /**< The unused bytes of the acquired chunk. Both are NULL if there is none. */
@@ -57,7 +59,10 @@ static void report_memory(struct bzs_backup *backup, uint64_t bytes) {
     backup->reported_bytes = bytes;
 }
 
-/** Returns false if the backup has failed, or has to fail because of its view, its client or a shutdown. */
+/**
+ * Returns false if the backup has failed. It also makes the backup fail if its read view has failed, its
+ * client has disconnected or the server is shutting down.
+ */
 static bool may_continue(struct bzs_backup *backup) {
     blitzdb_read_view_info info = BLITZDB_READ_VIEW_INFO_INIT;
     blitzdb_status status = blitzdb_read_view_describe(backup->point.view, &info);
@@ -97,7 +102,7 @@ static bool acquire_chunk(struct bzs_backup *backup) {
     return false;
 }
 
-/** Sends what has been written, even if that is nothing. */
+/** Sends the current chunk, even if it is empty. */
 static bool send_chunk(struct bzs_backup *backup) {
     if (backup->at == NULL && !acquire_chunk(backup))
         return false;
@@ -252,7 +257,10 @@ void bzs_backup_start(struct bzs_call *call, const struct bzs_backup_encoder *en
     } else if (!submit(call, encoder, state)) {
         bzs_reply_error(call->reply, "OOM there is no memory or no thread for a backup");
     } else {
-        /* The backup checks its own data, and a committed view stays valid when the member's role changes. */
+        /*
+         * The usual checks of a Raft role change are turned off for this command. The backup verifies by
+         * itself that its view is committed, and a committed view stays valid when the member's role changes.
+         */
         call->session->is_on_data = false;
         return;
     }

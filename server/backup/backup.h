@@ -11,7 +11,8 @@
  * only the keys of the slots that the group owns. Of the attachments it sees only functions and indexes.
  *
  * A failure is logged. The client receives it as an error reply if no byte has been sent yet, or if the
- * stream is framed. Otherwise the stream just ends early, so a raw format needs its own end marker.
+ * stream is framed, which means that it is sent as bulk strings. Otherwise the stream just ends early, so an
+ * unframed format needs its own end marker.
  */
 #ifndef BLITZDB_SERVER_BACKUP_H
 #define BLITZDB_SERVER_BACKUP_H
@@ -23,18 +24,25 @@
 struct bzs_backup;
 
 /**
- * A format. Its functions run in a pool thread, without any lock, and write with bzs_backup_write(). They
- * return false after a write has failed, or after they have called bzs_backup_fail().
+ * The encoder of one backup format. Its functions run in a pool thread, without any lock, and write with
+ * bzs_backup_write(). They return false after a write has failed, or after they have called
+ * bzs_backup_fail().
  */
 struct bzs_backup_encoder {
     const char *name; /**< The name of the format, for log messages. */
     /** The bytes are sent as a series of bulk strings, followed by `+OK` or an error. */
     bool is_framed;
     bool (*begin)(void *state, struct bzs_backup *backup, const struct bzs_backup_contents *contents);
-    /** Encodes one key. The keys of different databases may be mixed. If it is NULL, no key is read. */
+    /**
+     * Encodes one key. The keys of different databases may be mixed. If this function is NULL, no key is
+     * read.
+     */
     bool (*add)(void *state, struct bzs_backup *backup, const blitzdb_read_view_entry *entry);
     bool (*end)(void *state, struct bzs_backup *backup);
-    /** Frees the state. It is called exactly once, in any thread, even if `begin` was not. It may be NULL. */
+    /**
+     * Frees the state. It is called exactly once, in any thread, even if `begin` was never called. This
+     * function may be NULL.
+     */
     void (*destroy)(void *state);
 };
 
@@ -47,8 +55,8 @@ struct bzs_backup_encoder {
 void bzs_backup_start(struct bzs_call *call, const struct bzs_backup_encoder *encoder, void *state);
 
 /**
- * Appends bytes of any size to the stream, and waits while the client is behind. Small writes are cheap.
- * Returns false once the backup has failed.
+ * Appends bytes of any size to the stream, and waits if the client has not read the earlier output yet. Small
+ * writes are cheap. Returns false once the backup has failed.
  */
 bool bzs_backup_write(struct bzs_backup *backup, const void *data, size_t size);
 

@@ -11,7 +11,7 @@ enum { HEAD_SIZE = 16 }; /* The room for the line that announces a bulk string. 
 struct chunk {
     struct bzs_background_part part;
     struct bzs_chunks *all;
-    bool is_lent; /**< The worker has it. The mutex guards this field. */
+    bool is_lent; /**< The worker is sending this chunk. The mutex guards this field. */
     char bytes[HEAD_SIZE + BZS_CHUNK_SIZE + 2];
 };
 
@@ -19,7 +19,7 @@ struct bzs_chunks {
     pthread_mutex_t mutex;
     pthread_cond_t released;
     unsigned references; /**< One for the backup, and one for each lent chunk. The mutex guards it. */
-    unsigned next;       /**< The chunks are used in turn. */
+    unsigned next;       /**< The index of the next chunk to fill. The chunks are used in rotation. */
     struct chunk list[BZS_CHUNK_COUNT];
 };
 
@@ -70,7 +70,7 @@ static void release(void *part) {
     drop_reference_and_unlock(chunks);
 }
 
-/** Surrounds bytes of a chunk with the two lines of a bulk string. */
+/** Adds the length line before `data` and CRLF after it, and returns the resulting bulk string. */
 static struct bzs_slice frame(char *data, size_t size) {
     char head[HEAD_SIZE];
     size_t head_size = (size_t)snprintf(head, sizeof(head), "$%u\r\n", (unsigned)size);

@@ -17,7 +17,10 @@ struct bzs_chunks;
 /** Returns NULL if memory ran out. */
 struct bzs_chunks *bzs_chunks_create(void);
 
-/** Ends the use of the chunks. Their memory is freed when the last one has been sent. NULL is allowed. */
+/**
+ * Gives up the backup's reference to the chunks. Their memory is freed once the worker has released all of
+ * them. NULL is allowed.
+ */
 void bzs_chunks_destroy(struct bzs_chunks *chunks);
 
 /** Returns the ::BZS_CHUNK_SIZE bytes of the next chunk, or NULL if none became free within the time. */

@@ -11,7 +11,8 @@
 #include "protocol/rdb/libraries.h"
 
 enum {
-    PAYLOAD_SIZE = BZS_CHUNK_SIZE - BZS_DUMP_BLOCK_HEADER_SIZE, /* Each block is one bulk string. */
+    /* A block fills at most one chunk, so it is sent as one bulk string. */
+    PAYLOAD_SIZE = BZS_CHUNK_SIZE - BZS_DUMP_BLOCK_HEADER_SIZE,
     SMALL_VALUE_SIZE = 64 * 1024,
     NUMBERS_SIZE = 4 * BZS_VARINT_MAX,
 };
@@ -150,7 +151,10 @@ static int put_element(void *user, const blitzdb_element *element) {
     return !is_put;
 }
 
-/** The RDB record of a stream with an empty key: its encoding, one byte for that key, and its value. */
+/**
+ * The state for writing a stream. The library writes an RDB record with an empty key: one byte for the
+ * encoding, one byte for the key, and then the value. The dump leaves out the byte for the key.
+ */
 struct stream_record {
     struct encoder *encoder;
     size_t offset;

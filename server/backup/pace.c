@@ -7,19 +7,27 @@
 
 enum {
     SAMPLE_MS = 20,
-    /* A server counts as quiet below this command rate, if its workers are idle for this part of the time. */
+    /*
+     * A server counts as quiet if it runs fewer commands than this and its busiest worker is idle for at
+     * least this percentage of the time.
+     */
     QUIET_COMMANDS_PER_MS = 2,
     QUIET_IDLE_PERCENT = 25,
     LEAST_SHARE_PERCENT = 6,
     /*
      * Above this write rate, keeping the read view costs the writers a noticeable part of their throughput.
-     * The least share is then halved.
+     * The backup's minimum share is then halved.
      */
     HEAVY_WRITES_PER_MS = 200,
     LEAST_SHARE_PERCENT_IF_HEAVY = 3,
     PAUSE_NS = BZS_PAUSE_MS * 1000000,
-    PAUSES_MAX = 10, /* A step pauses no longer, so that the backup notices when it has to end. */
-    /* The view's marks take up to 1/32 of the size of very small entries, and no scan releases them. */
+    /* One step pauses at most this many times, so that the backup soon notices when it has to abort. */
+    PAUSES_MAX = 10,
+    /*
+     * A backup stops pausing when its view holds more than this minimum plus 1/32 of the data. The view needs
+     * up to that fraction just to mark changed entries (lib/store/ref_marks.h), and scanning does not free
+     * that memory.
+     */
     URGENT_BYTES_MIN = 4 << 20,
     URGENT_DIVISOR = 32,
 };
@@ -52,7 +60,10 @@ unsigned bzs_pace_share_percent(const struct bzs_load_sample *before, const stru
     const uint64_t elapsed_ms = (uint64_t)(after->at_ms - before->at_ms);
     const uint64_t commands = after->commands - before->commands;
     const uint64_t idle = idle_percent(before, after, worker_count);
-    /* The workers also spend time on sending the backup, which must not slow down the backup itself. */
+    /*
+     * A quiet server does not throttle the backup. Without commands it counts as quiet even if its workers
+     * are busy, because they are then busy with sending the backup itself.
+     */
     if (commands == 0 || (commands < elapsed_ms * QUIET_COMMANDS_PER_MS && idle >= QUIET_IDLE_PERCENT))
         return 100;
     /*

@@ -2,9 +2,9 @@
  * @file
  * @brief Slows a backup down according to how busy the clients keep the server.
  *
- * The backup gets a share of one processor, which shrinks as the busiest worker thread nears saturation. It
- * never pauses while its read view holds much memory, because that memory shrinks only when the scan goes on.
- * It makes up for those pauses later, so the share holds on average.
+ * The backup gets a share of one processor, which shrinks as the busiest worker thread nears saturation. The
+ * backup never pauses while its read view holds much memory, because that memory shrinks only as the scan
+ * advances. It takes the skipped pauses later, so the share holds on average.
  */
 #ifndef BLITZDB_SERVER_PACE_H
 #define BLITZDB_SERVER_PACE_H
@@ -16,7 +16,7 @@
 /** The length of one pause. The memory of the read view is checked between two pauses. */
 enum { BZS_PAUSE_MS = 4 };
 
-/** What the workers had done at one moment. */
+/** The workers' cumulative counters at one moment. */
 struct bzs_load_sample {
     int64_t at_ms;
     uint64_t commands, writes;
@@ -29,7 +29,7 @@ struct bzs_cpu_budget {
     int64_t excess_ns; /**< The processor time used that no pause has made up for yet. */
 };
 
-/** The pace of the thread that has called bzs_pace_init(). */
+/** The throttling state of the thread that has called bzs_pace_init(). */
 struct bzs_pace {
     struct bzs_server *server;
     int64_t cpu_ns; /**< The thread's processor time at the last step. */

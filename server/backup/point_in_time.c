@@ -27,7 +27,7 @@ static blitzdb_status open_view(struct bzs_point_in_time *point, const struct bz
 static blitzdb_read_view_info describe(blitzdb_read_view *view) {
     blitzdb_read_view_info info = BLITZDB_READ_VIEW_INFO_INIT;
     blitzdb_status status = blitzdb_read_view_describe(view, &info);
-    (void)status; /* The scan reports a view that has failed. */
+    (void)status; /* If the view has failed, the scan reports that later. */
     return info;
 }
 
@@ -100,7 +100,10 @@ static bool take_slots(struct bzs_point_in_time *point, struct bzs_slice stored)
     return is_decoded;
 }
 
-/** Picks attachments by name, because others hold secrets such as the password hashes of users. */
+/**
+ * Takes only the functions and the slot map from the attachments, because other attachments hold secrets such
+ * as the password hashes of users.
+ */
 static int take_attachment(void *user, const blitzdb_read_view_entry *entry) {
     struct bzs_point_in_time *point = user;
     const struct bzs_slice name = {entry->key, entry->key_size}, value = {entry->value, entry->value_size};
@@ -123,7 +126,8 @@ static const char *read_contents(struct bzs_point_in_time *point, const struct b
         blitzdb_read_view_aliases(point->view, bzs_index_list_add_alias, &point->indexes) != BLITZDB_OK ||
         point->functions.failed || point->indexes.failed)
         return no_memory;
-    if (server->raft_status == NULL) { /* A single server serves all keys, whatever its directory once was. */
+    /* A single server serves all keys, even if its directory still has a slot map from a cluster. */
+    if (server->raft_status == NULL) {
         memset(contents->slots, UINT8_MAX, sizeof(contents->slots));
         point->owns_all_slots = true;
     }

@@ -16,7 +16,7 @@
 /** What a backup holds besides its keys. It is valid until the encoder's `end` has returned. */
 struct bzs_backup_contents {
     int64_t time_ms;    /**< The point in time, as a Unix time. */
-    uint64_t key_count; /**< An upper bound. */
+    uint64_t key_count; /**< An upper bound on the number of keys. */
     /** The stored function libraries (scripting/function_store.h). The slice is empty if there are none. */
     struct bzs_slice functions;
     /** The declarations of the indexes (protocol/dump/index_list.h). The slice is empty if there are none. */
@@ -25,7 +25,7 @@ struct bzs_backup_contents {
     uint8_t slots[BLITZDB_SLOTS / 8];
 };
 
-/** A read view with the attachments that a backup may show. A zeroed one is closed. */
+/** A read view with the attachments that a backup may show. A zeroed structure counts as closed. */
 struct bzs_point_in_time {
     blitzdb_read_view *view;
     struct bzs_backup_contents contents;
@@ -34,8 +34,9 @@ struct bzs_point_in_time {
 };
 
 /**
- * Opens a one-pass view, which may take a few election timeouts. Returns NULL, or the error reply. The caller
- * closes the point in both cases.
+ * Opens a read view that can be scanned once. On a member of a Raft group, this may wait for a few election
+ * timeouts. Returns NULL on success, or else the error reply. The caller must call bzs_point_in_time_close()
+ * in both cases.
  */
 const char *bzs_point_in_time_open(struct bzs_point_in_time *point, struct bzs_server *server);
 

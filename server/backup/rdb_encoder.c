@@ -24,7 +24,7 @@ struct encoder {
     struct bzs_backup *backup;
     struct bzs_rdb_writer writer;
     char mark[MARK_SIZE + 1];
-    FILE *spool; /* It is NULL if the file is sent while it is written. */
+    FILE *spool; /* The temporary file, or NULL if the RDB file is sent while it is being written. */
     uint64_t spooled_bytes;
 };
 

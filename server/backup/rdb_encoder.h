@@ -17,8 +17,8 @@
 struct bzs_rdb_request {
     bool accepts_end_mark;
     bool is_functions_only;
-    bool
-        is_rdb_only; /**< If it is false, the client might wait for commands, so an error follows the file. */
+    /** If this is false, the client may wait for a replication stream, so an error follows the file. */
+    bool is_rdb_only;
 };
 
 /** Starts a backup for the client of a call, or replies with an error. */
