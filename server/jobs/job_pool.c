@@ -8,8 +8,10 @@
 
 enum { NORMAL, LOW };
 
-/* A low-priority thread gets a third of a worker's share of a busy processor. With much less, a job that is
- * preempted would hold a lock of the library for too long. */
+/*
+ * A low-priority thread gets a third of a worker's share of a busy processor. With a much smaller share, a
+ * preempted job would hold a lock of the library for too long.
+ */
 enum { LOW_NICENESS = 5 };
 
 void bzs_job_pool_init(struct bzs_job_pool *pool) {
@@ -152,7 +154,8 @@ bool bzs_job_pool_schedule(struct bzs_job_pool *pool, enum bzs_job_class job_cla
     if (is_earlier)
         job->due_ms = due_ms;
     pthread_mutex_unlock(&pool->mutex);
-    if (is_earlier) /* A thread that was woken under the mutex would at once go to sleep on it. */
+    /* Signal after unlocking, so that the woken thread does not block on the mutex at once. */
+    if (is_earlier)
         pthread_cond_signal(&queue->changed);
     return is_queued;
 }

@@ -25,22 +25,22 @@
 
 /** The classes of jobs. A class runs one job at a time unless its comment gives another limit. */
 enum bzs_job_class {
-    /* Reserved, with normal priority */
+    /* These classes have a reserved thread with normal priority. */
     BZS_JOB_SYNC,          /**< syncs the WAL */
     BZS_JOB_MAINTENANCE,   /**< writes background snapshots and does the periodic work */
     BZS_JOB_RAFT_LOG,      /**< writes and syncs the Raft log */
     BZS_JOB_RAFT_DATA,     /**< applies Raft entries */
     BZS_JOB_RAFT_SNAPSHOT, /**< writes and closes Raft snapshots */
     BZS_JOB_RAFT_READ,     /**< reads old Raft entries and snapshot chunks for a follower */
-    BZS_JOB_RAFT_HISTORY,  /**< records time marks, and removes old Raft files */
+    BZS_JOB_RAFT_HISTORY,  /**< records commit times for point-in-time recovery, and removes old Raft files */
     BZS_JOB_BUS,           /**< delivers large messages from other servers */
     BZS_JOB_USERS,         /**< applies changes to the users and scripts of a Raft group */
-    /* On demand, with normal priority */
+    /* These classes get threads on demand, with normal priority. */
     BZS_JOB_LOAD,    /**< opens the database */
     BZS_JOB_STOP,    /**< prepares the shutdown of a member of a Raft group */
     BZS_JOB_CONSOLE, /**< closes idle console sessions */
     BZS_JOB_BACKUP,  /**< streams a backup to a client; the limit is ::BZS_JOB_BACKUPS_MAX */
-    /* On demand, with low priority */
+    /* These classes get threads on demand, with low priority. */
     BZS_JOB_PASSWORD, /**< computes a slow password hash */
     BZS_JOB_COMMAND,  /**< runs a long command; the limit is the number of workers plus one */
     BZS_JOB_SCRIPT,   /**< runs a long script, which may never end; the limit is ::BZS_JOB_SCRIPTS_MAX */
@@ -59,10 +59,13 @@ struct bzs_job {
 /** The pool. Its mutex guards all fields. */
 struct bzs_job_pool {
     pthread_mutex_t mutex;
-    pthread_cond_t drained; /**< A class has finished its jobs or has returned a thread. */
+    pthread_cond_t drained; /**< Signaled when a class has finished its jobs or has returned a thread. */
     bool is_closing;
 
-    /** The threads of normal and of low priority. Without privileges a thread cannot regain priority. */
+    /**
+     * The threads of normal and of low priority are kept apart, because an unprivileged thread cannot raise
+     * its priority again.
+     */
     struct bzs_job_priority {
         struct bzs_job_pool *pool;
         pthread_cond_t borrowed;
@@ -74,15 +77,15 @@ struct bzs_job_pool {
         pthread_cond_t changed;
         struct bzs_job_priority *priority;
         unsigned limit;
-        size_t job_count;      /**< queued or running */
-        unsigned thread_count; /**< borrowed */
-        unsigned vacancies;    /**< borrowed threads that have not begun to serve the queue */
+        size_t job_count;      /**< The jobs that are queued or running. */
+        unsigned thread_count; /**< The threads that the class has borrowed. */
+        unsigned vacancies;    /**< The borrowed threads that have not begun to serve the queue. */
         bool is_reserved;
         _Atomic bool is_stopping;
     } queues[BZS_JOB_CLASSES];
 
     unsigned thread_count;
-    /** There is room for the sum of the limits. */
+    /** The array is large enough for the sum of the limits of all classes. */
     pthread_t threads[BZS_THREADS_MAX + BZS_JOB_SCRIPTS_MAX + BZS_JOB_BACKUPS_MAX + BZS_JOB_CLASSES];
 };
 

@@ -10,7 +10,10 @@ enum { RETRY_MS = 5000, TICK_MS = 1000 };
 /* The library does not report the end of its automatic snapshots, so the keeper polls this often. */
 enum { BUSY_MS = 100 };
 
-/** Intervals use the monotonic clock. If the wall clock were set back, nothing would be due for a while. */
+/**
+ * Returns the monotonic time. With the wall clock, no save point would be due for a while after the clock was
+ * set back.
+ */
 static int64_t now_ms(void) {
     return bzs_clock_ms(CLOCK_MONOTONIC);
 }
@@ -21,8 +24,8 @@ static void schedule(struct bzs_keeper *keeper, int64_t delay_ms) {
 }
 
 /*
- * The share of a busy processor that a snapshot gets, in percent. A snapshot that a client waits for gets all
- * of it.
+ * The share of a busy processor that a snapshot gets, in percent. A snapshot that a client waits for gets the
+ * whole processor, and 0 selects the library's default.
  */
 enum { WHOLE_SHARE = 100, DEFAULT_SHARE = 0 };
 
@@ -44,7 +47,8 @@ static blitzdb_status write_snapshot(struct bzs_keeper *keeper, unsigned share_p
                              bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns);
     if (status != BLITZDB_BUSY && status != BLITZDB_CANCELED)
         atomic_store(&keeper->has_failed, status != BLITZDB_OK);
-    set = set_share(keeper, DEFAULT_SHARE); /* Automatic snapshots yield to other work. */
+    /* This makes the library's automatic snapshots yield to other work again. */
+    set = set_share(keeper, DEFAULT_SHARE);
     return status == BLITZDB_OK ? set : status;
 }
 
@@ -101,7 +105,10 @@ static void cancel_running(struct bzs_keeper *keeper) {
                 blitzdb_status_text(status));
 }
 
-/** Waits until the server's snapshot ends, or until it is time to poll the library's. The mutex is held. */
+/**
+ * Waits until a snapshot that the server started has ended. The wait is at most BUSY_MS, because the
+ * library's automatic snapshots must be polled. The mutex is held.
+ */
 static void wait_for_snapshot(struct bzs_keeper *keeper) {
     bzs_timed_wait(&keeper->saved, &keeper->mutex, now_ms() + BUSY_MS);
 }
@@ -192,7 +199,11 @@ static void save_as_requested(struct bzs_keeper *keeper) {
     unsigned kinds = keeper->requested;
     keeper->requested = 0;
     blitzdb_status status = save(keeper, kinds, DEFAULT_SHARE);
-    if (status == BLITZDB_BUSY) /* The library's own snapshot may have begun before the latest writes. */
+    /*
+     * BUSY means that the library is writing an automatic snapshot. That snapshot may lack the latest writes,
+     * so the request is repeated later.
+     */
+    if (status == BLITZDB_BUSY)
         keeper->requested |= kinds;
     else if (status != BLITZDB_OK)
         keeper->failed_ms = now_ms();

@@ -52,7 +52,7 @@ enum bzs_save_verdict {
 struct bzs_save_status {
     blitzdb_stats_info stats; /**< `snapshot_running` is 1 from the request until the file is complete */
     bool rewrite_in_progress, rewrite_scheduled;
-    uint64_t rewrites;             /**< completed rewrites; with a WAL, every snapshot is one */
+    uint64_t rewrites;             /**< completed rewrites; any snapshot can serve as one */
     uint64_t consecutive_failures; /**< failed rewrites in a row */
 };
 
@@ -70,7 +70,7 @@ struct bzs_keeper {
     unsigned running;   /**< the kinds that a thread of the server is writing */
     unsigned forced;    /**< the kinds that bzs_keeper_snapshot_next() is writing, or is about to */
     uint64_t snapshots_before, rewrites, rewrite_failures;
-    /** This field and `snapshots_before` are the library's statistics from when `running` was set. */
+    /** This field and `snapshots_before` hold the library's statistics from before the running snapshot. */
     int64_t last_snapshot_before_ms;
     bool stopping;
 
@@ -78,7 +78,7 @@ struct bzs_keeper {
     uint64_t snapshots_seen;
     int64_t failed_ms, saved_ms; /**< on the monotonic clock */
 
-    _Atomic bool has_failed; /**< The last snapshot that was not canceled has failed. */
+    _Atomic bool has_failed; /**< The last snapshot has failed, not counting snapshots that were canceled. */
 };
 
 /** Initializes the keeper without starting its job. */
@@ -97,8 +97,11 @@ void bzs_keeper_deinit(struct bzs_keeper *keeper);
 enum bzs_save_verdict bzs_keeper_request_snapshot(struct bzs_keeper *keeper, enum bzs_save_kind kind,
                                                   bool may_schedule);
 
-/** Reads the statistics of `db` together with the state of the keeper. The count and the time of snapshots
- * change at the same moment at which a snapshot stops being in progress. */
+/**
+ * Reads the statistics of `db` together with the state of the keeper. The result is consistent: the snapshot
+ * count and the time of the last snapshot do not change until the snapshot is no longer reported as in
+ * progress.
+ */
 blitzdb_status bzs_keeper_status(struct bzs_keeper *keeper, blitzdb *db, struct bzs_save_status *status_out);
 
 /** Writes a snapshot on the caller's thread. Returns ::BLITZDB_BUSY if one is in progress. */

@@ -4,8 +4,8 @@
  *
  * An event loop requests a sync and continues with its other clients. Every request is followed by the start
  * of a sync, which covers everything written before that request. Requests that arrive during a sync share
- * the next one. A loop that finds the syncer busy need not make a request yet, because it will be woken and
- * can make it then.
+ * the next one. A loop that finds the syncer busy may postpone its request, because the end of the running
+ * sync wakes the loop.
  *
  * After each sync the job calls `synced`, which wakes the loops. They compare blitzdb_durable_position() with
  * the positions of their held replies. Other syncs, such as a snapshot's, also advance that position, so the
@@ -37,7 +37,8 @@ struct bzs_syncer {
     struct bzs_job job;
     _Atomic uint64_t requested; /**< the number of requests so far */
     _Atomic uint64_t completed; /**< the number of requests that a finished sync has covered */
-    _Atomic uint64_t failures;  /**< failed syncs; a reply that was held during one must not be sent */
+    /** The number of failed syncs. A reply that was held during a failed sync must not be sent. */
+    _Atomic uint64_t failures;
 };
 
 /** Initializes the syncer. Requests are remembered until it is started. */
