@@ -37,8 +37,8 @@ static bool has_prefix(struct bzs_slice key, struct bzs_slice prefix) {
 }
 
 /**
- * Fills `keys` with the distinct keys that have the prefix and were not changed by `ignored_writer` alone.
- * Returns their number.
+ * Fills `keys` with the distinct keys that have the prefix and were changed by a writer other than
+ * `ignored_writer`. Returns their number.
  */
 static size_t select_keys(struct sending *sending, uint64_t ignored_writer) {
     size_t count = 0;
@@ -77,7 +77,7 @@ static void send_to_prefix(void *user, const struct bzs_topic *topic) {
     bzs_message_release(sending->message);
 }
 
-/** Sends one change in a push of its own. This is also the fallback when a batch gets no memory. */
+/** Sends one change in a push of its own. This is also the fallback when there is no memory for a batch. */
 static void send_one(struct bzs_hub *hub, const struct change *change) {
     struct bzs_slice key;
     bzs_topics_walk(&hub->prefixes, send_to_prefix,

@@ -7,7 +7,8 @@
  * before it sends any reply, so the invalidation is in the client's mailbox before the write is acknowledged.
  * A key that changes outside a batch, by expiry for example, is sent at once.
  *
- * Threads: any, also under the lock of a shard. Each thread has its own batch.
+ * Any thread may call these functions, even while it holds the lock of a shard. Each thread has its own
+ * batch.
  */
 #ifndef BLITZDB_SERVER_BROADCAST_H
 #define BLITZDB_SERVER_BROADCAST_H
