@@ -20,7 +20,7 @@
 #include "session/shared/worker.h"
 #include "session/suspend.h"
 
-/* The fixed time of a replay. It is not 0, because 0 means that there is no time. */
+/* The fixed time of a replay. It is not 0, because 0 is used for a time that is not set. */
 enum { STILL_MS = 1 };
 
 struct bzs_replay {
@@ -102,8 +102,8 @@ bool bzs_replay_knows(const char *name, size_t name_size) {
     if (command == NULL)
         return false;
     /*
-     * PFCOUNT is declared read-only but caches its result in the value. XGROUP and FUNCTION have subcommands
-     * that write.
+     * PFCOUNT is declared read-only but caches its result in the value. XGROUP and FUNCTION have no write
+     * flag, but their subcommands write.
      */
     return (command->flags & BZS_WRITE) != 0 || (command->traits & BZS_SELECTS) != 0 ||
            bzs_slice_is(word, "pfcount") || bzs_slice_is(word, "xgroup") || bzs_slice_is(word, "function");
@@ -136,9 +136,9 @@ static void copy_error(const char *answer, size_t size, char error_out[BZS_REPLA
 }
 
 /**
- * Redis logs a delivery as `XCLAIM key group consumer 0 id TIME ms RETRYCOUNT n FORCE ...`. XCLAIM does not
- * accept a future time, and in a replay every time is in the future, so this sets the delivery time
- * afterwards. Returns false if memory ran out.
+ * Restores the delivery time of a pending stream entry. Redis logs a delivery as `XCLAIM key group consumer 0
+ * id TIME ms RETRYCOUNT n FORCE ...`. XCLAIM does not accept a future time, and in a replay every time is in
+ * the future, so this sets the delivery time afterwards. Returns false if memory ran out.
  */
 static bool date_delivery(blitzdb *db, const struct bzs_slice *argv, size_t argc) {
     blitzdb_stream_span span = {.struct_size = sizeof span, .flags = BLITZDB_STREAM_UP_TO};

@@ -38,7 +38,7 @@ enum bzs_replay_use {
     BZS_REPLAY_READS,
     BZS_REPLAY_UPDATES,    /**< the new value depends on the old one */
     BZS_REPLAY_OVERWRITES, /**< the new value does not depend on the old one */
-    BZS_REPLAY_MAY_UPDATE, /**< it is not known whether the argument is a key */
+    BZS_REPLAY_MAY_UPDATE, /**< the argument may be a key that is updated, or may not be a key at all */
 };
 
 /** Arguments of a command that are keys. */

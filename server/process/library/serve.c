@@ -21,18 +21,21 @@
 struct blitzdb_server {
     blitzdb *db;
     blitzdb_serve_options options;
-    const char *settings; /**< borrowed during the start */
+    const char *settings; /**< borrowed until the server has started */
     pid_t process;
     pthread_t thread;
     sem_t has_started, shall_stop;
-    blitzdb_status status; /**< the result of the start */
+    blitzdb_status status; /**< the result of starting the server */
     struct bzs_config_error error;
     struct bzs_config config;
     struct bzs_messages messages;
     struct bzs_instance instance;
 };
 
-/* The starting thread records its last warning here, because that explains a failed start. */
+/*
+ * While the server starts, its thread records the last warning here, because that warning explains a failed
+ * start.
+ */
 static _Thread_local struct bzs_config_error *last_warning;
 
 static void hear(void *user, enum bzs_message_level level, const char *text) {
@@ -142,7 +145,10 @@ static blitzdb_status fail(blitzdb_error *error, blitzdb_status status, const ch
     return status;
 }
 
-/** Gets the handle of keyspace 0. A section's handle is refused, because its durability cannot be chosen. */
+/**
+ * Gets the handle of keyspace 0. The handle of a section is refused. It is recognized by the failure of
+ * blitzdb_with_durability().
+ */
 static blitzdb_status find_first_keyspace(blitzdb *db, blitzdb **first_out) {
     blitzdb_status status = blitzdb_with_durability(db, BLITZDB_DURABILITY_DEFAULT, first_out);
     return status == BLITZDB_OK ? blitzdb_keyspace(db, 0, first_out) : status;
