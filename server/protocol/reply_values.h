@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief The part of the reply writer that is about values sent from where they stand.
+ * @brief The part of the reply writer that sends values from their own memory, without copying them into the
+ * output buffer.
  *
- * A value has a place in the stream of the buffer's bytes, between the line that announces it and the line
- * end behind it. So as long as one waits there are bytes in the buffer, too.
+ * Each such value has an offset in the stream of buffered bytes, between the length line of its bulk string
+ * and the CRLF after it. So the buffer is never empty while a value waits to be sent.
  */
 #ifndef BLITZDB_SERVER_REPLY_VALUES_H
 #define BLITZDB_SERVER_REPLY_VALUES_H
@@ -12,21 +13,21 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** A bulk string that is sent from where it stands. */
+/** The contents of a bulk string that is sent without being copied. */
 struct bzs_reply_value {
-    uint64_t offset; /**< in the stream; it is sent before the byte there */
+    uint64_t offset; /**< The value is sent before the buffered byte at this stream offset. */
     const char *data;
     size_t size;
     size_t sent;
-    void (*release)(void *owner); /**< called once it was sent, or dropped */
+    void (*release)(void *owner); /**< Called after the value has been sent or dropped. */
     void *owner;
 };
 
-/** Values on their way to one connection, in their order. */
+/** The values that wait to be sent on one connection, in order. */
 struct bzs_reply_values {
     struct bzs_reply_value *list;
     size_t begin, end, capacity;
-    size_t pending; /**< bytes of theirs that were not sent yet */
+    size_t pending; /**< The total number of their bytes that have not been sent yet. */
 };
 
 /** Appends a value. Returns false if memory ran out. */
@@ -38,7 +39,9 @@ bool bzs_reply_values_add(struct bzs_reply_values **list, const struct bzs_reply
  */
 size_t bzs_reply_values_consume(struct bzs_reply_values **list, uint64_t at, size_t size);
 
-/** Releases the values from this point of the stream on of which nothing was sent; all of them, if it is 0.
+/**
+ * Releases the values at or after `stream_offset`, except for a value that has been partly sent. If the
+ * offset is 0, it releases all values.
  */
 void bzs_reply_values_drop(struct bzs_reply_values **list, uint64_t stream_offset);
 

@@ -1,12 +1,12 @@
 /**
  * @file
- * @brief The dump, byte by byte: what `blitzdb-cli dump` writes and `restore` reads.
+ * @brief The format of a dump, which `blitzdb-cli dump` writes and `restore` reads.
  *
  *     header | block 0 | block 1 | ... | end block
  *
  * A dump is one stream without references forward or backward, so it can be written to a pipe and read from
- * one. Integers are little endian and without a sign; a varint has seven bits a byte, lowest first, the high
- * bit set in all bytes but the last. CRC-32C is the Castagnoli checksum.
+ * one. Integers are unsigned and little endian. A varint has seven bits in each byte, lowest first, and the
+ * high bit is set in all bytes but the last. CRC-32C is the Castagnoli checksum.
  *
  * Header, 32 bytes:
  *
@@ -14,7 +14,7 @@
  *     0        8     magic `BLITZDMP`
  *     8        4     format version: 4, or 8 if the dump has indexes
  *     12       4     CRC-32C of bytes 16 to 31
- *     16       8     dump id, random
+ *     16       8     dump id: random, or the start time in the reply of DUMPALL
  *     24       8     Unix time of the start in milliseconds
  *
  * Block, 20 bytes and the payload:
@@ -37,7 +37,7 @@
  *     ..       key
  *     ..       value
  *
- * The value of a collection is one element or more, each of them:
+ * The value of a collection is one or more elements, each in this form:
  *
  *     varint   size, at most 2^29, and that many bytes: the field, member or element
  *     varint   hash only: size, at most 2^29, and that many bytes: the field's value
@@ -45,34 +45,34 @@
  *     8        sorted set only: the score, IEEE 754, no NaN
  *
  * The value of a stream is the payload of DUMP without its last 10 bytes, in an encoding up to 27. The value
- * of a JSON document is its text, which version 0.1.1 takes for damage. Type 15 is a library of functions:
+ * of a JSON document is its text, which version 0.1.1 reports as damaged. Type 15 is a library of functions:
  * keyspace 0, no expiry, an empty key, and its code as the value.
  *
- * A block holds entries of at most 1 MiB together; a larger entry is cut into blocks of its own. The end
- * block's payload is 8 bytes: the number of all entries. The stream ends with it.
+ * The entries of a block total at most 1 MiB. A larger entry is split over several blocks, which hold nothing
+ * else. The end block's payload is 8 bytes: the number of all entries. The stream ends with it.
  *
  * In version 8 the first payload is a list of indexes (index_list.h) instead of entries. Its number of
  * entries is 1, and it does not count in the end block. Nothing else differs, so a dump without indexes has
  * version 4.
  *
- * Version 1 has strings only, and a larger entry in one block. Version 2 has no streams and libraries. The
- * versions are powers of two, so that one flipped bit cannot make one of them another.
+ * Version 1 has only strings, and does not split large entries. Version 2 has no streams and no libraries.
+ * The versions are powers of two, so that one flipped bit cannot turn a valid version into another.
  *
- * A dump is **valid** if every checksum matches, the blocks are numbered without a gap, every payload is
- * just its entries, the end block is there, its number is right, and no byte follows. The dump id in the
- * checksums keeps a block of another dump from being taken for one of this.
+ * A dump is **valid** if every checksum matches, the blocks are numbered without a gap, every payload
+ * consists exactly of its entries, the end block is present and has the right count, and no byte follows. The
+ * checksums include the dump id, so a block from another dump is detected.
  *
- * A dump is **cut off** if it ends before its end block is complete. The whole blocks before are sound, but
- * the dump lacks something; there is no other mark for it.
+ * A dump is **cut off** if it ends before its end block is complete. Its complete blocks are still valid. The
+ * missing end block is the only sign that data is missing.
  *
  * **DUMPALL** replies with bulk strings and then OK, or with an error at any point. Together the strings hold
  * an upper bound of the number of keys (8 bytes), a bit for each slot that the server owns (2048 bytes,
  * lowest bit first), and a dump. Its libraries come first, in blocks of their own.
  *
  * **Weaknesses.** Nothing in a dump says whether it shows one point in time. A dump that was made by a scan
- * shows each key as it was at some moment, and a key may appear in it twice; the later one counts.
- * The order of the entries means nothing else. The checksums detect only accidental damage. Nothing is
- * compressed or encrypted: pipe it through a program that does.
+ * shows each key as it was at some moment, and a key may appear in it twice; the later one counts. The order
+ * of the entries means nothing else. The checksums detect only accidental damage. Nothing is compressed or
+ * encrypted: pipe the dump through another program for that.
  */
 #ifndef BLITZDB_SERVER_DUMP_FORMAT_H
 #define BLITZDB_SERVER_DUMP_FORMAT_H
@@ -85,7 +85,7 @@
 #include "base/slice.h"
 
 #define BZS_DUMP_MAGIC "BLITZDMP"
-/** Marks the end block in place of a number of entries. */
+/** The end block has this value in place of its number of entries. */
 #define BZS_DUMP_END UINT32_MAX
 
 enum {
@@ -93,11 +93,12 @@ enum {
     BZS_DUMP_VERSION_WITH_INDEXES = 8,
     BZS_DUMP_HEADER_SIZE = 32,
     BZS_DUMP_BLOCK_HEADER_SIZE = 20,
-    BZS_DUMP_BLOCK_MAX = 1 << 20, /**< a payload of several entries */
+    BZS_DUMP_BLOCK_MAX = 1 << 20, /**< The largest payload that holds several entries. */
     BZS_DUMP_END_SIZE = 8,
     BZS_DUMP_KEYSPACE_MAX = 65535,
     BZS_DUMP_TYPE_SHIFT = 16,
-    BZS_DUMP_TYPE_LIBRARY = 16,  /**< counted like ::blitzdb_type, where a string is 1 */
+    /** The type 15 in the file. ::blitzdb_type counts from 1, and the file from 0. */
+    BZS_DUMP_TYPE_LIBRARY = 16,
     BZS_DUMP_TEXT_MAX = 1 << 29, /**< the limit on the size of a key */
     BZS_DUMP_PAYLOAD_MAX = (1 << 30) + 64,
 };

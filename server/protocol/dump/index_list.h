@@ -2,8 +2,9 @@
  * @file
  * @brief The declarations of indexes, as a dump stores them and FT._RESTORE receives them.
  *
- * A list is a sequence of indexes. In this layout, n is a little-endian number of 4 bytes, s is such a size
- * followed by that many bytes, and t is like s but ends in a zero byte. blitzdb/index.h explains the fields.
+ * A list is a sequence of indexes. In this layout, n is a little-endian number of 4 bytes, s is a size of the
+ * form n followed by that many bytes, and t is like s but ends in a zero byte. blitzdb/index.h explains the
+ * fields.
  *
  *     each index:   n keyspace   t name   n type   n prefixes   n fields   s note
  *                   t language   t filter   s weights, no bytes or a little-endian double for each field

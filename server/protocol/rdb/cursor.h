@@ -3,7 +3,8 @@
  * @brief Reads the framing around values: the records of an RDB file, and the messages of a cluster.
  *
  * The library decodes the values and strings themselves (blitzdb/rdb.h). The cursor keeps its first failure,
- * and from then on returns zeros and empty strings. A caller can therefore read on and check once.
+ * and from then on returns zeros and empty strings. A caller can therefore make several reads and check for a
+ * failure once at the end.
  */
 #ifndef BLITZDB_SERVER_RDB_CURSOR_H
 #define BLITZDB_SERVER_RDB_CURSOR_H
@@ -21,8 +22,10 @@ enum bzs_rdb_result {
     BZS_RDB_NO_MEMORY,
 };
 
-/** A length below 64 is one byte. Otherwise its first byte gives the number of its bits, which are big
- * endian. */
+/**
+ * The first byte of an RDB length. A length below 64 is that byte itself. Otherwise the byte says whether the
+ * length has 14, 32 or 64 bits, which are big endian.
+ */
 enum { BZS_RDB_LENGTH_14 = 0x40, BZS_RDB_LENGTH_32 = 0x80, BZS_RDB_LENGTH_64 = 0x81 };
 
 struct bzs_rdb_cursor {
@@ -62,7 +65,10 @@ struct bzs_slice bzs_rdb_take_bytes(struct bzs_rdb_cursor *cursor, uint64_t size
 uint64_t bzs_rdb_take_number(struct bzs_rdb_cursor *cursor, unsigned size);
 uint64_t bzs_rdb_take_length(struct bzs_rdb_cursor *cursor);
 
-/** Passes the elements of a value to `visit`, which may be NULL and may stop only for lack of memory. */
+/**
+ * Passes the elements of a value to `visit`, which may be NULL. If `visit` stops early, that is recorded as a
+ * lack of memory.
+ */
 void bzs_rdb_take_value(struct bzs_rdb_cursor *cursor, unsigned encoding, unsigned version,
                         blitzdb_element_fn visit, void *user);
 

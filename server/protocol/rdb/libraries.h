@@ -15,15 +15,15 @@
 
 enum { BZS_RDB_LIBRARY = 245 };
 
-/** Identifies the bytes of a payload up to the end of a library. A zeroed prefix is empty. */
+/** The size and checksum of a payload's first bytes, up to the end of a library. A zeroed prefix is empty. */
 struct bzs_rdb_prefix {
     size_t offset;
-    uint64_t crc; /**< of the bytes before `offset` */
+    uint64_t crc; /**< The checksum of the bytes before `offset`. */
 };
 
 /** An iterator over the libraries of a payload. A zeroed iterator is empty. */
 struct bzs_rdb_libraries {
-    /** It records any failure. ::BZS_RDB_UNKNOWN means that a record is not a library. */
+    /** The cursor records any failure. ::BZS_RDB_UNKNOWN means that a record is not a library. */
     struct bzs_rdb_cursor cursor;
     struct bzs_rdb_scratch scratch;
     blitzdb *db;
@@ -35,9 +35,9 @@ void bzs_rdb_libraries_open(struct bzs_rdb_libraries *libraries, struct bzs_slic
 /** Starts iterating over the libraries that are stored in a database. */
 void bzs_rdb_libraries_open_stored(struct bzs_rdb_libraries *libraries, blitzdb *db);
 /**
- * Works like bzs_rdb_libraries_open_stored(), and sets `end` to the end of the stored libraries. If those
- * still begin with the libraries up to the former `end`, it skips these without reading them, and returns
- * true.
+ * Works like bzs_rdb_libraries_open_stored(), but skips the libraries that the caller has already read. On
+ * entry, `end` describes those libraries. If the stored payload still begins with them, they are skipped and
+ * the result is true. On return, `end` describes all stored libraries.
  */
 bool bzs_rdb_libraries_open_after(struct bzs_rdb_libraries *libraries, blitzdb *db,
                                   struct bzs_rdb_prefix *end);

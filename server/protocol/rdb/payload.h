@@ -9,7 +9,7 @@
 
 /** Bytes that are being written. */
 struct bzs_rdb_payload {
-    char *data; /**< It comes from malloc(), and becomes NULL if memory runs out. */
+    char *data; /**< Allocated with malloc(). It becomes NULL if memory runs out. */
     size_t size, capacity;
 };
 

@@ -49,7 +49,8 @@ static uint64_t skip_tagged(struct bzs_rdb_file *file, const char *shapes) {
 }
 
 static void skip_module(struct bzs_rdb_file *file) {
-    while (skip_tagged(file, "0LL48S") != 0) /* The tags are: end, two integers, float, double, string. */
+    /* The tags 0 to 5 mean: end, signed integer, unsigned integer, float, double, string. */
+    while (skip_tagged(file, "0LL48S") != 0)
         continue;
 }
 
@@ -117,7 +118,10 @@ static void take_key(struct bzs_rdb_file *file, unsigned encoding) {
     file->value_at = file->cursor.at;
 }
 
-/** Reads an auxiliary field. One that names what its writer left out counts as an unsupported record. */
+/**
+ * Reads an auxiliary field. The field ::BZS_RDB_LEFT_OUT, which names data that the writer has left out, is
+ * reported like an unsupported record.
+ */
 static void take_property(struct bzs_rdb_file *file) {
     struct bzs_slice name = bzs_rdb_take_string(&file->cursor, &file->key_scratch);
     struct bzs_slice value = bzs_rdb_take_string(&file->cursor, &file->spare_scratch);

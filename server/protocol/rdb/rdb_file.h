@@ -15,10 +15,12 @@
 
 /** A file that is being read, and its current record. */
 struct bzs_rdb_file {
-    struct bzs_rdb_cursor cursor; /**< It records any failure. */
+    struct bzs_rdb_cursor cursor; /**< The cursor records any failure. */
     const char *begin;
     unsigned version;
-    /** The checksum of any bytes before `begin`, and after the end was reached that of the whole file. */
+    /**
+     * The checksum of the bytes before `begin`, if any. At the end it becomes the checksum of the whole file.
+     */
     uint64_t crc;
     unsigned stream_keyspace; /**< The database in which a replication stream continues after the file. */
 
@@ -26,14 +28,16 @@ struct bzs_rdb_file {
      * Describes an unsupported record that was skipped, such as "key of type array". Otherwise it is NULL.
      */
     const char *foreign;
-    char left_out[64]; /**< Holds the text of `foreign` if the file itself says that it lacks something. */
+    /** The buffer for `foreign` if an auxiliary field says that the file's writer has left data out. */
+    char left_out[64];
     struct bzs_slice library; /**< The code if the record is a function library, and otherwise NULL. */
     bool has_key;
     unsigned keyspace;
     struct bzs_slice key;
     int64_t expire_at_ms; /**< 0 if the key does not expire. */
     unsigned encoding;    /**< The encoding of the value. */
-    const char *value_at; /**< The start of the value, which is unread while the cursor is here. */
+    /** The start of the value. If the cursor is still here, the value has not been read. */
+    const char *value_at;
     struct bzs_rdb_scratch key_scratch, spare_scratch;
 };
 
