@@ -23,7 +23,7 @@ static inline size_t bzs_bucket_of(uint64_t value, unsigned bits) {
     return ((size_t)shift << bits) + (size_t)(value >> shift);
 }
 
-/** The largest value of a bucket. */
+/** Returns the largest value that belongs to a bucket. */
 static inline uint64_t bzs_bucket_end(size_t bucket, unsigned bits) {
     const size_t parts = (size_t)1 << bits;
     if (bucket < parts)

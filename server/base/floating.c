@@ -35,7 +35,7 @@ static bool parse_short(struct bzs_slice text, double *number_out) {
 }
 
 static bool parse_any(struct bzs_slice text, bool is_lenient, double *number_out) {
-    char copy[5 * 1024]; /* four times the room for the longest exact decimal form of a double */
+    char copy[5 * 1024]; /* This is four times the size of the longest exact decimal form of a double. */
     if (text.size >= sizeof(copy))
         return false;
     memcpy(copy, text.data, text.size);

@@ -29,7 +29,7 @@ bool bzs_parse_double_leniently(struct bzs_slice text, double *number_out);
  * Writes a text that reads back as the same number, and returns its size: `3`, `0.1`, `1.2e-6`, `-inf`.
  *
  * Source: Grisu2 of F. Loitsch, "Printing Floating-Point Numbers Quickly and Accurately with Integers"
- * (2010). For about one number in a thousand there is a shorter text; Redis answers with the longer one too.
+ * (2010). For about one number in a thousand there is a shorter text; Redis prints the longer text too.
  */
 size_t bzs_format_double(double number, char buffer_out[BZS_DOUBLE_SIZE]);
 

@@ -37,7 +37,8 @@ bool bzs_heap_sizes(size_t *used_out, size_t *taken_out) {
 
 /**
  * Only a trim can tell whether the overhead is free memory, and a trim delays threads that allocate. So trims
- * happen only if the overhead is large, and they become rarer until the overhead rises again.
+ * happen only if the overhead is large, and the interval between them doubles until the overhead rises
+ * sharply again.
  */
 bool bzs_heap_trim_is_due(struct bzs_trim_schedule *schedule, uint64_t resident_bytes, uint64_t used_bytes) {
     enum { USUAL_OVERHEAD = 12 << 20, INTERVAL_MAX_S = 4096 };

@@ -11,8 +11,8 @@
 
 /**
  * Makes the allocator return large blocks to the system when they are freed. By default, glibc raises its
- * mmap threshold after each such block and keeps later ones. The memory of one large command, or of an
- * attack, would then stay with the process forever.
+ * mmap threshold after each such block and keeps later ones. The process would then never give back the
+ * memory that one large command or an attack has used.
  */
 void bzs_heap_keep_nothing_large(void);
 /** Returns free memory to the system now. */
@@ -25,12 +25,12 @@ bool bzs_heap_sizes(size_t *used_out, size_t *taken_out);
 
 /**
  * Decides when to trim the heap. The allocator keeps small blocks that have been freed, such as those of a
- * large transaction. The sign of that is the *overhead*: the resident memory that the database does not
- * account for. A zeroed schedule is valid.
+ * large transaction. Such blocks show up as *overhead*, which is the resident memory that the database does
+ * not account for. A zeroed schedule is valid.
  */
 struct bzs_trim_schedule {
-    uint64_t lowest_bytes; /**< the lowest overhead since it last rose */
-    unsigned seconds;      /**< the time since then */
+    uint64_t lowest_bytes; /**< The lowest overhead since the last large rise. */
+    unsigned seconds;      /**< The time since that rise. */
 };
 
 /** Returns true if a trim is due. It is called once a second, and `used_bytes` is the database's memory. */

@@ -19,15 +19,21 @@
 
 /** Returns true if an `import --follow` has begun, and has neither ended nor been aborted. */
 bool bzs_import_is_unfinished(blitzdb *db);
-/** Makes an unfinished `import --follow` start again, because its keys are about to be removed or swapped. */
+/**
+ * Erases the progress of an unfinished `import --follow`, so that the import starts again. Call it before the
+ * imported keys are flushed or their keyspace is swapped.
+ */
 blitzdb_status bzs_import_forget_progress(blitzdb *db);
-/** Returns true if another import or a restore has begun, and has not succeeded. `dir` may be NULL. */
+/**
+ * Returns true if a restore, or an import without `--follow`, has begun and has not succeeded. `dir` may be
+ * NULL.
+ */
 bool bzs_import_is_partial(blitzdb *db, const char *dir);
 /** Returns true if a directory has the file `import-partial`. */
 bool bzs_import_directory_is_marked(const char *dir);
 /** Marks the database as partially imported, with an attachment. */
 blitzdb_status bzs_import_mark_partial(blitzdb *db);
-/** Creates the file `import-partial` in a directory, and syncs the directory. It may return IO. */
+/** Creates the file `import-partial` in a directory, and syncs the directory. It may return ::BLITZDB_IO. */
 blitzdb_status bzs_import_mark_directory(const char *dir);
 /** Removes both the attachment and the file that mark a partial import. `dir` may be NULL. */
 blitzdb_status bzs_import_clear_partial(blitzdb *db, const char *dir);

@@ -33,7 +33,7 @@ static const char *const descriptions[] = {
     [DASH] = "looks like a dash but is not one",
 };
 
-/* The code points from 0x82 to 0x97 stand for the quotes and dashes of Windows-1252. */
+/* The code points from 0x82 to 0x97 are the quotes and dashes of Windows-1252. */
 static const struct {
     unsigned first, last;
     enum kind kind;
@@ -127,7 +127,11 @@ static bool refuse(struct bzs_slice line, struct character character, const char
     return false;
 }
 
-/** Refuses a comment that would hide the next line. A byte order mark shows where two files were joined. */
+/**
+ * Refuses a comment that continues after a character that looks like a line break, because a setting there
+ * would be ignored. A byte order mark counts as such a character, because it shows where two files were
+ * joined.
+ */
 static bool check_comment(struct bzs_slice line, char reason_out[BZS_LINE_REASON_SIZE]) {
     struct character character;
     for (size_t at = count_spaces(line); at < line.size; at += character.size) {
@@ -160,7 +164,8 @@ static bool is_refused(struct bzs_slice line, struct character character, enum b
     case CONTROL:
         return !is_data;
     case LINE_BREAK:
-        return character.code >= 0x80 || syntax == BZS_SYNTAX_ACL; /* words.h takes VT and FF for spaces */
+        /* words.h treats the ASCII characters VT and FF as spaces, so only an ACL file refuses them. */
+        return character.code >= 0x80 || syntax == BZS_SYNTAX_ACL;
     case SPACE:
     case INVISIBLE:
         return !is_data || !is_inside_non_ascii(line, character);
@@ -176,7 +181,10 @@ static bool is_refused(struct bzs_slice line, struct character character, enum b
     }
 }
 
-/** Returns the size of the quoted text that `text` starts with, or 0 if it is not closed as words.h asks. */
+/**
+ * Returns the size of the quoted text that `text` starts with, or 0 if it is not closed according to the
+ * rules of words.h.
+ */
 static size_t quoted_size(struct bzs_slice text) {
     char quote = text.data[0];
     size_t at = 1;
@@ -211,7 +219,7 @@ static bool check_words(struct bzs_slice line, enum bzs_line_syntax syntax,
             quoted = quoted_rule_size(line, at);
         } else if (may_quote && (byte == '"' || byte == '\'')) {
             quoted = quoted_size(bzs_slice_from(line, at));
-            may_quote = quoted > 0; /* an unclosed quote protects nothing after it */
+            may_quote = quoted > 0; /* After an unclosed quote, the rest of the line counts as unquoted. */
         }
         /* The value of an ACL rule starts after its sign. */
         bool is_sign = syntax != BZS_SYNTAX_COMMANDS && strchr("(><~&", byte) != NULL;

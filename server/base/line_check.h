@@ -4,7 +4,7 @@
  *
  * Word processors, web pages and chat programs replace spaces, quotes and dashes with similar characters and
  * insert invisible ones. Outside of straight quotes such a character is refused. A byte that is not valid
- * UTF-8 is judged as a character of Windows-1252. The functions are pure.
+ * UTF-8 is interpreted as a character of Windows-1252. The functions are pure.
  */
 #ifndef BLITZDB_SERVER_LINE_CHECK_H
 #define BLITZDB_SERVER_LINE_CHECK_H

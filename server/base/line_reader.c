@@ -2,14 +2,17 @@
 
 #include "base/utf8.h"
 
-/* Searching in blocks keeps the time linear when a text has only one of CR and LF. */
+/*
+ * Line endings are searched for in blocks of SEARCH_SIZE bytes. Otherwise, in a text without LF, the search
+ * for LF would scan the whole rest of the text for every line.
+ */
 enum { READ_SIZE = 64 * 1024, SEARCH_SIZE = 1024 };
 
 /** The search for the end of one line. Offsets count from the start of the line. */
 struct search {
     size_t end;       /**< the line does not end before this offset */
-    size_t quotes_at; /**< quotes have been followed up to here */
-    char quote;       /**< the quote that is open there, or zero */
+    size_t quotes_at; /**< The text before this offset has been scanned for quotes. */
+    char quote;       /**< The quote character that is open at `quotes_at`, or zero. */
 };
 
 void bzs_line_reader_init(struct bzs_line_reader *reader, enum bzs_line_syntax syntax, char *text,
@@ -80,7 +83,7 @@ static size_t find_ending(const struct bzs_line_reader *reader, struct search *s
     for (; (search->end = find_break(text, search->end, size)) < size; search->end++) {
         if (text[search->end] == '\n')
             return 1;
-        if (search->end + 1 == size) /* an LF may still arrive */
+        if (search->end + 1 == size) /* If more input can arrive, this CR may be the first half of a CRLF. */
             return reader->source == NULL;
         if (text[search->end + 1] == '\n')
             return 2;

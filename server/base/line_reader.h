@@ -4,7 +4,8 @@
  *
  * A line ends with LF, CRLF, CR or the end of the text. A UTF-8 byte order mark is skipped at the start of
  * any line, because joined files have one in the middle. Each line is checked by line_check.h, so a file is
- * either understood or refused. The text is in memory or comes from a function. One thread at a time.
+ * either understood or refused. The text is in memory or comes from a function. Only one thread at a time may
+ * use a reader.
  */
 #ifndef BLITZDB_SERVER_LINE_READER_H
 #define BLITZDB_SERVER_LINE_READER_H
@@ -14,7 +15,7 @@
 #include "base/input.h"
 #include "base/line_check.h"
 
-/** Stores up to `size` bytes. Returns their number, 0 at the end, or -1 after a failure. */
+/** Reads up to `size` bytes into `buffer`. Returns their number, 0 at the end, or -1 after a failure. */
 typedef ssize_t bzs_line_source(void *user, char *buffer, size_t size);
 
 /** The state of a reader. Callers may read all of it. */
@@ -40,9 +41,9 @@ struct bzs_line {
 enum bzs_line_result {
     BZS_LINE_OK,
     BZS_LINE_END,       /**< there are no more lines */
-    BZS_LINE_REFUSED,   /**< see `reason`; after a zero byte or a wrong encoding the text ends here */
+    BZS_LINE_REFUSED,   /**< See `reason`. After a zero byte or a wrong encoding, no more lines follow. */
     BZS_LINE_FAILED,    /**< the source has failed; an incomplete line is never returned */
-    BZS_LINE_NO_MEMORY, /**< only with a source */
+    BZS_LINE_NO_MEMORY, /**< This can happen only when reading from a source. */
 };
 
 /** Starts reading a borrowed text. The reader does not change it and allocates nothing. */

@@ -10,7 +10,8 @@
 
 /**
  * Switches the calling thread to the "C" locale. Every thread that parses or formats text must call this,
- * because threads do not inherit the locale. It is built into glibc and musl, so nothing is allocated.
+ * because threads do not inherit the locale. The "C" locale is built into glibc and musl, so nothing is
+ * allocated.
  */
 static inline void bzs_locale_use_plain(void) {
     uselocale(newlocale(LC_ALL_MASK, "C", (locale_t)0));

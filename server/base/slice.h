@@ -15,12 +15,14 @@ struct bzs_slice {
     size_t size;
 };
 
-/** The lower-case form of an ASCII letter, whatever the locale; anything else as it is. */
+/**
+ * Converts an ASCII letter to lower case, regardless of the locale. Other characters are returned unchanged.
+ */
 static inline char bzs_lower(char c) {
     return c >= 'A' && c <= 'Z' ? (char)(c - 'A' + 'a') : c;
 }
 
-/** True if the bytes are this word, case-insensitively. */
+/** Returns true if the slice equals `word`, ignoring case. */
 bool bzs_slice_is(struct bzs_slice slice, const char *word);
 
 /** Returns a slice of the bytes of a zero-terminated string. */

@@ -31,11 +31,14 @@ struct bzs_buffer {
 struct bzs_spare_buffers {
     struct bzs_buffer buffers[BZS_SPARE_BUFFERS_MAX]; /**< the oldest first */
     unsigned count;
-    unsigned old_count; /**< This many were already there at the last call of bzs_spare_buffers_age(). */
+    /** The number of buffers that have been unused since the last call of bzs_spare_buffers_age(). */
+    unsigned old_count;
     size_t bytes;
 };
 
-/** Frees the spares of the calling thread, and makes it keep later ones in `spares`. With NULL it keeps none.
+/**
+ * Frees the calling thread's spare buffers, and makes the thread keep future ones in `spares`. If `spares` is
+ * NULL, the thread keeps no spare buffers.
  */
 void bzs_spare_buffers_attach(struct bzs_spare_buffers *spares);
 
@@ -44,8 +47,8 @@ void bzs_spare_buffers_age(void);
 
 /**
  * Returns a buffer that begins with the `size` bytes at `offset` in `old`, and releases `old`. The result has
- * `capacity` bytes, or is a spare of up to `spare_max` bytes. If there is no memory, the result's `data` is
- * NULL and `old` is unchanged.
+ * `capacity` bytes, or up to `spare_max` bytes if a spare buffer is reused. If there is no memory, the
+ * result's `data` is NULL and `old` is unchanged.
  */
 struct bzs_buffer bzs_buffer_resize(struct bzs_buffer old, size_t offset, size_t size, size_t capacity,
                                     size_t spare_max);

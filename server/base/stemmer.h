@@ -7,7 +7,8 @@
 
 #include <blitzdb/options.h>
 
-/** A ::blitzdb_stem_fn. It knows no language if the program was built without libstemmer or cannot load it.
+/**
+ * A ::blitzdb_stem_fn. It supports no language if the program was built without libstemmer or cannot load it.
  */
 blitzdb_status bzs_stem(void *user, const char *language, const char *word, size_t word_size, char *stem_out,
                         size_t *stem_size);
