@@ -56,7 +56,7 @@ struct bzs_buffer_sample {
 
 /** The values that are sampled once a second. */
 struct bzs_rates {
-    /* Only the keeper's job uses these fields. */
+    /* Only the maintenance job (jobs/keeper.h) uses these fields. */
     struct bzs_totals sampled;
     int64_t sampled_ms;
 
