@@ -10,7 +10,7 @@
 /** The position of an iteration over the commands. It starts as `{0}`. */
 struct bzs_catalog_walk {
     size_t next;                     /**< The index of the next command. */
-    const struct bzs_command *child; /**< The subcommand that comes before that command, or NULL. */
+    const struct bzs_command *child; /**< The next subcommand of the previous command, or NULL. */
 };
 
 /** Returns the next command or subcommand, or NULL at the end. Subcommands follow their command. */

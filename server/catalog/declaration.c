@@ -19,7 +19,8 @@ static const struct {
     [BZS_FAMILY_TRANSACTIONS] = {"transactions", BZS_AT_TRANSACTION},
     [BZS_FAMILY_CONNECTION] = {"connection", BZS_AT_CONNECTION},
     [BZS_FAMILY_SERVER] = {"server", 0},
-    [BZS_FAMILY_PUBSUB] = {"pubsub", 0}, /* The category follows from the flag, which PUBSUB HELP lacks. */
+    /* These commands get @pubsub from the flag ::BZS_PUBSUB, so that PUBSUB HELP does not get it. */
+    [BZS_FAMILY_PUBSUB] = {"pubsub", 0},
     [BZS_FAMILY_SCRIPTING] = {"scripting", BZS_AT_SCRIPTING},
     [BZS_FAMILY_CLUSTER] = {"cluster", 0},
     [BZS_FAMILY_SEARCH] = {"search", BZS_AT_SEARCH},
@@ -59,7 +60,10 @@ void bzs_declaration_complete(struct bzs_command *command, const struct bzs_comm
     }
     if ((command->flags & (BZS_FAST | BZS_PUBSUB)) == BZS_FAST && !has_many_keys)
         command->traits |= BZS_QUICK;
-    /* A command that is timed in a batch may have its arguments shown, so a private one is timed alone. */
+    /*
+     * The arguments of a command that is timed in a batch may be displayed, so a command with passwords is
+     * timed alone.
+     */
     if ((command->traits & BZS_PRIVATE) != 0)
         command->traits &= ~(unsigned)BZS_QUICK;
     if (command->family == BZS_FAMILY_SEARCH)

@@ -56,25 +56,33 @@ enum bzs_command_flags {
 /** Internal properties of a command, which clients do not see. */
 enum bzs_command_traits {
     BZS_NOT_QUEUED = 1 << 0, /**< The command runs at once even after MULTI. */
-    /** The command runs the queued commands of a transaction, and is checked as they would be. */
+    /** The command is EXEC. It runs the queued commands, so it must pass the checks that apply to them. */
     BZS_RUNS_QUEUE = 1 << 1,
     BZS_SELECTS = 1 << 2,   /**< Argument 1 is the keyspace for the commands after it. */
     BZS_MORE_KEYS = 1 << 3, /**< The command uses keys that `keys` does not describe, or another keyspace. */
-    /** The command returns the value of its only argument, so several calls can run as one batch. */
+    /**
+     * The command only returns the value of the key that is its argument, like GET. Consecutive calls can
+     * therefore run as one batch.
+     */
     BZS_GETS = 1 << 4,
     /**
-     * The command's cost does not depend on its arguments, so it is timed in a batch with others. This is
-     * derived for most commands, and declared for those that Redis does not call fast.
+     * The command is so cheap, whatever its arguments, that consecutive calls share one measurement of their
+     * duration. Most fast commands get this trait automatically. It is declared only for commands that lack
+     * the flag "fast" in Redis.
      */
     BZS_QUICK = 1 << 5,
-    BZS_PUBLISHES = 1 << 6, /**< Other clients see its effect, so CLIENT PAUSE WRITE postpones it too. */
+    /** Other clients see the command's effect, so CLIENT PAUSE WRITE postpones it like a write. */
+    BZS_PUBLISHES = 1 << 6,
     /** The command's replies are push messages, which CLIENT REPLY does not suppress. */
     BZS_PUSHES = 1 << 7,
-    BZS_FOR_SUBSCRIBERS =
-        /** The command is allowed for a RESP2 subscriber, to which push messages look like replies. */
-    1 << 8,
-    BZS_KEEPS_CACHING = 1 << 9, /**< An earlier CLIENT CACHING still applies to the command after it. */
-    /** The command is refused whenever writes are refused because snapshots fail. */
+    /**
+     * A subscribed RESP2 client may run the command. Such a client may run only a few commands, because it
+     * cannot tell replies from push messages.
+     */
+    BZS_FOR_SUBSCRIBERS = 1 << 8,
+    /** The command does not use up a preceding CLIENT CACHING, which then applies to the next command. */
+    BZS_KEEPS_CACHING = 1 << 9,
+    /** The command is not a write, but it is refused like a write while failed snapshots stop all writes. */
     BZS_STOPS_WITH_WRITES = 1 << 10,
     BZS_PRIVATE = 1 << 11,            /**< The command's arguments may be passwords, and are never shown. */
     BZS_PRIVATE_AFTER_AUTH = 1 << 12, /**< MONITOR hides the two arguments after the word AUTH. */
@@ -89,26 +97,43 @@ enum bzs_command_traits {
     BZS_SEES_DATA = 1 << 17, /**< The command reads the database, although its flags do not say so. */
     /** The command uses the keys of an index. This is derived from its family. */
     BZS_ON_INDEX = 1 << 18,
-    /** The command's client finds the leader by itself, so it is not forwarded (session/forwarding.h). */
+    /**
+     * A client that sends this command can find the leader by itself, so that client's commands are not
+     * forwarded (session/forwarding.h).
+     */
     BZS_FINDS_LEADER = 1 << 24,
-    /** The command uses no data, but a follower that forwards must run it in the client's session on the
-       leader. */
+    /**
+     * The command uses no data. A follower that forwards commands must still run it on the leader, because it
+     * concerns the client's session there.
+     */
     BZS_NEEDS_LEADERS_SESSION = 1 << 25,
-    BZS_FOLLOWS_SESSION = 1 << 26, /**< The command concerns the server, but a client's tunnel carries it. */
-    BZS_KILLS_CLIENTS = 1 << 27,   /**< The command may name a client of another member after the word ID. */
+    /**
+     * The command runs on the leader if the client's commands are already being forwarded there
+     * (session/forwarding.h), and otherwise on this member.
+     */
+    BZS_FOLLOWS_SESSION = 1 << 26,
+    /** The command is CLIENT KILL, whose argument after ID may name a client of another member. */
+    BZS_KILLS_CLIENTS = 1 << 27,
     /** The command is served on `sentinel-port`; see session/dispatch/sentinel_port.h. */
     BZS_ON_SENTINEL_PORT = 1 << 28,
     /** The command stores a whole value, which the library logs in pieces by itself if it is large. */
     BZS_STORES_VALUE = 1 << 19,
-    /** A long call of the command logs a large result, which a Raft leader has to replicate in pieces. */
+    /**
+     * If `is_long` is true for a call, the call writes a large value, which a Raft leader has to replicate in
+     * pieces.
+     */
     BZS_LOGS_RESULT = 1 << 29,
-    /** The command gives readers nothing new and deletes no stream, so blocked clients are not examined. */
+    /**
+     * The command adds no data that a blocked client could be waiting for, and deletes no stream. So no
+     * blocked clients are checked after it.
+     */
     BZS_WAKES_NO_CLIENT = 1 << 20,
     /* These traits matter if a Raft group replicates its users and scripts (session/shared/group_users.h). */
     BZS_CHANGES_USERS = 1 << 21,
-    BZS_CHANGES_SETTINGS = 1 << 22, /**< Every other argument names a setting, which may be `requirepass`. */
-    BZS_CHANGES_SCRIPTS = 1 << 23,  /**< On the leader, the command writes to the stored scripts. */
-    BZS_SHOWS_USERS = 1 << 30,      /**< The command reads the users, or writes them to a file. */
+    /** Every second argument names a setting, and one of them may be `requirepass`. */
+    BZS_CHANGES_SETTINGS = 1 << 22,
+    BZS_CHANGES_SCRIPTS = 1 << 23, /**< On the leader, the command writes to the stored scripts. */
+    BZS_SHOWS_USERS = 1 << 30,     /**< The command reads the users, or writes them to a file. */
 };
 
 /** The ACL categories, such as "@read". */
@@ -186,9 +211,13 @@ struct bzs_key_range {
 struct bzs_key_spec {
     uint16_t flags; /**< The ::bzs_key_flags, or 0 if this specification is unused. */
     uint8_t first;  /**< The index of the first key. */
-    int8_t last;    /**< The offset of the last key from the first, or from the end if it is negative. */
-    uint8_t step;   /**< The distance between keys, where 0 means 1. */
-    /** Tells clients that 1/limit of the remaining arguments are keys. The server relies on `adjust`. */
+    /** The offset of the last key from the first. If negative, it counts from the last argument (-1). */
+    int8_t last;
+    uint8_t step; /**< The distance between keys, where 0 means 1. */
+    /**
+     * Tells clients that 1/limit of the remaining arguments are keys. The server itself ignores this field
+     * and uses `adjust`.
+     */
     uint8_t limit;
     bool is_counted; /**< Argument `first` is a count, and that many keys follow it. */
     bool is_unknown; /**< The positions of the keys cannot be described by these fields. */
@@ -233,7 +262,10 @@ struct bzs_command {
     int arity;       /**< The number of arguments including the name. A negative number is a minimum. */
     unsigned flags;  /**< ::bzs_command_flags */
     unsigned traits; /**< ::bzs_command_traits */
-    /** Replaces the family's ::bzs_command_categories. Those that follow from the flags are added. */
+    /**
+     * If not 0, these ::bzs_command_categories replace those of the family. The categories that follow from
+     * the flags are always added.
+     */
     unsigned categories;
     struct bzs_key_spec keys[BZS_KEY_SPECS_MAX];
     const struct bzs_command *subcommands; /**< A table that ends with a nameless row, or NULL. */

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The look-up of commands by name.
+ * @brief The lookup of commands by name.
  */
 #include <string.h>
 
@@ -10,15 +10,18 @@
  * The hash table is at most half full, so that probe sequences stay short. 400 commands fill a fifth of it.
  */
 enum { SLOT_BITS = 11, SLOT_COUNT = 1 << SLOT_BITS, COMMANDS_MAX = SLOT_COUNT / 2 };
-/* The longest name that rename-command may give, and the longest that is compared as one integer. */
+/*
+ * RENAMED_SIZE_MAX is the longest name that rename-command may give. A name of up to WORD_SIZE letters is
+ * compared as one integer.
+ */
 enum { RENAMED_SIZE_MAX = 128, WORD_SIZE = 8 };
 
-/** A command and what its name is compared by. */
+/** A slot of the hash table: a command, and the values with which a name is compared. */
 struct slot {
-    const struct bzs_command *command; /**< NULL: the slot is empty */
+    const struct bzs_command *command; /**< NULL if the slot is empty. */
     const char *name;                  /**< The declared name, or the name from rename-command. */
-    uint64_t word;                     /**< see word_of() */
-    uint32_t size;                     /**< of the name */
+    uint64_t word;                     /**< The packed name; see word_of(). */
+    uint32_t size;                     /**< The length of the name. */
     /** `word` and `size` identify the name without a string comparison. */
     bool is_exact;
 };
@@ -51,7 +54,10 @@ static uint64_t word_of(const char *name, size_t size) {
     return ((uint64_t)last << 32 | first) | small_letters;
 }
 
-/** Fibonacci hashing. Names are ours, so nobody can choose them to collide. */
+/**
+ * Returns the first slot to probe, by Fibonacci hashing. Clients cannot add names to the table, so they
+ * cannot cause collisions.
+ */
 static size_t slot_of(uint64_t word, size_t size) {
     return (size_t)((word + size) * 0x9e3779b97f4a7c15 >> (64 - SLOT_BITS));
 }
@@ -137,7 +143,7 @@ static void fill_slots(void) {
         add_slot(catalog.list[i], catalog.names[i]);
 }
 
-/** Takes one command out of the list. */
+/** Removes one command from the list. */
 static void forget(size_t index) {
     size_t behind = --catalog.count - index;
     memmove(&catalog.list[index], &catalog.list[index + 1], behind * sizeof(catalog.list[0]));
