@@ -8,9 +8,9 @@
  *
  *     cursor: | first tag + origin * attempts + restarts | position, 32 bits |
  *
- * The number has at most 14 digits, which Lua prints exactly. The origin is random. Two processes have the
- * same origin with a probability of 1 in ::BZS_CURSOR_ORIGINS, and a scan that moves between them can miss
- * elements.
+ * The number has at most 14 digits, which Lua prints exactly. The origin is a random number that identifies
+ * the process. Two processes have the same origin with a probability of 1 in ::BZS_CURSOR_ORIGINS, and a scan
+ * that moves between them can miss elements.
  */
 #ifndef BLITZDB_SERVER_CURSOR_TAG_H
 #define BLITZDB_SERVER_CURSOR_TAG_H
@@ -36,8 +36,9 @@ static inline bool bzs_cursor_has_tag(uint64_t cursor) {
 }
 
 /**
- * Turns a cursor into a position, which is 0 if another process has made the cursor. The cursors of
- * scan_cursors.h stay unchanged. Returns false if the scan has restarted too often.
+ * Removes the tag from a cursor, which leaves the position. The position is 0 if another process has made the
+ * cursor, so the scan restarts. The cursors of scan_cursors.h stay unchanged. Returns false if the scan has
+ * restarted too often.
  */
 static inline bool bzs_cursor_tag_remove(struct bzs_cursor_tag *tag, uint64_t *cursor) {
     const uint64_t number = (*cursor >> 32) - BZS_CURSOR_FIRST_TAG, origin = number / BZS_CURSOR_ATTEMPTS;

@@ -26,13 +26,14 @@ enum {
 
 /** The part of a result that has not been fetched yet. */
 struct bzs_cursor {
-    uint64_t id;          /**< from 1 to 2^52, so that a double represents it exactly */
-    uint64_t owner;       /**< The cursor counts against the limit of this owner, who can acquire it. */
-    uint64_t alias_owner; /**< the only other owner that can acquire it */
-    uint64_t total;       /**< the total that is sent at the start of each batch */
-    uint64_t rows_left;   /**< the number of rows in `rest` */
-    uint64_t batch_rows;  /**< the number of rows in a batch */
-    uint64_t idle_ms;     /**< The cursor expires after this much idle time. */
+    uint64_t id;    /**< from 1 to 2^52, so that a double represents it exactly */
+    uint64_t owner; /**< The owner that may acquire the cursor, and against whose limit the cursor counts. */
+    /** A second owner id that may acquire the cursor, for use after an index alias has moved. */
+    uint64_t alias_owner;
+    uint64_t total;      /**< The total number of results, which each batch reports first. */
+    uint64_t rows_left;  /**< the number of rows in `rest` */
+    uint64_t batch_rows; /**< the number of rows in a batch */
+    uint64_t idle_ms;    /**< The cursor expires after this much idle time. */
     struct bzs_slice rest;
 };
 
@@ -40,14 +41,14 @@ struct bzs_cursor {
 struct bzs_cursors {
     pthread_mutex_t mutex; /**< No other lock is taken while it is held. */
     struct bzs_link all;
-    struct bzs_hash_key key; /**< makes the ids differ from those of an earlier process */
+    struct bzs_hash_key key; /**< A random key, so that the ids differ from those of an earlier process. */
     uint64_t added;
 };
 
 /** How many cursors are open. */
 struct bzs_cursor_counts {
     size_t all, idle, of_owner;
-    size_t size_bytes; /**< of the rows of all cursors */
+    size_t size_bytes; /**< The total size of the rows of all cursors. */
 };
 
 void bzs_cursors_init(struct bzs_cursors *cursors);

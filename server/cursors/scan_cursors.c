@@ -10,7 +10,8 @@ enum { SLOTS_TRIED = 16 };
 
 struct bzs_scan_cursor {
     uint64_t cursor;
-    uint64_t rank; /**< the serial number and ::UNREAD; the lowest rank is evicted */
+    /** The serial number, plus ::UNREAD until the entry is read. The lowest rank is evicted. */
+    uint64_t rank;
     size_t prefix_size, size;
     char key[];
 };
