@@ -466,6 +466,17 @@ def refuse_unnamed_keys(place, source, one, two):
     tool.finish(3).hear('"key":"sorted"')
     same("the result without a pattern", one.ask("LRANGE", "bar", 0, -1), [b"1", b"2"])
     tool = start_over()
+    run(source, "RPUSH {a}list 1 2", "MSET w1 2 w2 1 {a}w1 2 {a}w2 1", "SORT {a}list GET w* STORE {a}got",
+        "COPY {a}list alone", "SORT alone BY w* STORE alone", "RPUSH {a}after 1")
+    tool.finish(3).hear('"key":"{a}got"').hear('"key":"alone"').hear("import into a single group")
+    same("the write after the SORT", two.ask("LRANGE", "{a}after", 0, -1), [b"1"])
+    tool = start_over()
+    run(source, "RPUSH {a}list 1 2", "MSET {a}w1 2 {a}w2 1", "SORT {a}list BY {a}w* GET {a}w* STORE {a}tagged",
+        "SORT {a}list GET constant GET # STORE {a}fixed")
+    tool.finish()
+    for key in "{a}tagged", "{a}fixed":
+        same(key, two.ask("LRANGE", key, 0, -1), source.client.ask("LRANGE", key, 0, -1))
+    tool = start_over()
     run(source, "MSET foo 1 bar 2", "COPY foo bar DB 1")
     tool.wait(1).hear("only database 0")
 

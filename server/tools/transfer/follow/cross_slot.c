@@ -3,9 +3,35 @@
 #include "base/decimal.h"
 #include "follow/left_out.h"
 
+/* Returns true if a SORT pattern has a hash tag before its first '*', and that tag is in the slot of `key`.
+ */
+static bool stays_in_slot(struct bzs_slice pattern, struct bzs_slice key) {
+    const char *star = memchr(pattern.data, '*', pattern.size);
+    const char *end = star != NULL ? star : pattern.data + pattern.size;
+    const char *open = memchr(pattern.data, '{', (size_t)(end - pattern.data));
+    const char *close = open != NULL ? memchr(open, '}', (size_t)(end - open)) : NULL;
+    return close != NULL && close > open + 1 &&
+           blitzdb_slot_of(pattern.data, pattern.size) == blitzdb_slot_of(key.data, key.size);
+}
+
+/* Returns true for a SORT with a BY or GET pattern that is not confined to the slot of the sorted key. */
+static bool has_pattern_across_slots(struct bzx_aof_command command) {
+    for (size_t i = 3; i < command.argc && bzs_slice_is(command.argv[0], "SORT"); i++) {
+        const struct bzs_slice option = command.argv[i - 1], pattern = command.argv[i];
+        const bool names_keys = bzs_slice_is(option, "BY")
+                                    ? memchr(pattern.data, '*', pattern.size) != NULL
+                                    : bzs_slice_is(option, "GET") && !bzs_slice_is(pattern, "#");
+        if (names_keys && !stays_in_slot(pattern, command.argv[1]))
+            return true;
+    }
+    return false;
+}
+
 bool bzx_cross_slot_is_needed(struct bzx_aof_command command, const struct bzx_command_keys *keys) {
     if (keys->count == 0 || (keys->count == 1 && keys->ranges[0].first == keys->ranges[0].last))
         return false;
+    if (has_pattern_across_slots(command))
+        return true;
     const struct bzs_slice first = command.argv[keys->ranges[0].first];
     unsigned slot = blitzdb_slot_of(first.data, first.size);
     for (const struct bzs_replay_keys *range = keys->ranges; range < keys->ranges + keys->count; range++)
@@ -109,13 +135,12 @@ visit_keys(struct bzx_applier *applier, struct bzx_aof_command command, const st
     return true;
 }
 
-/* Returns true for a SORT that reads keys which it does not name. Those keys cannot be fetched. */
-static bool reads_by_pattern(struct bzx_aof_command command) {
-    for (size_t i = 2; bzx_aof_is(command, "SORT") && i + 1 < command.argc; i++)
-        if (bzs_slice_is_among(command.argv[i], "BY GET") &&
-            memchr(command.argv[i + 1].data, '*', command.argv[i + 1].size) != NULL)
-            return true;
-    return false;
+/* Leaves out the result of a SORT that reads keys through a pattern, because those keys cannot be fetched. */
+static bool leave_out_sort(struct bzx_applier *applier, struct bzx_aof_command command) {
+    progress_line_clear(applier->line);
+    (void)fprintf(stderr, "warning: a cluster of several groups cannot run a SORT with a BY or GET pattern "
+                          "across slots, so its result is left out; import into a single group to keep it\n");
+    return bzx_left_out_spread(applier, 0, command);
 }
 
 /* Returns the database into which a command writes. The last DB option of COPY counts. */
@@ -143,8 +168,8 @@ bool bzx_cross_slot_apply(struct bzx_applier *applier, struct bzx_aof_command co
         return split(applier, command, "SET", 2);
     if (bzx_aof_is(command, "SMOVE") && command.argc == 4)
         return move_member(applier, command.argv);
-    if (reads_by_pattern(command))
-        return bzx_left_out_spread(applier, 0, command);
+    if (bzx_aof_reads_by_pattern(command))
+        return leave_out_sort(applier, command);
     if (written_keyspace(command) != 0)
         return bzx_fail(applier->failure, BZX_EXIT_FAILED,
                         "the source has copied a key into database %u, but a cluster of several groups has "
