@@ -14,7 +14,7 @@
 #include "cli_size.h"
 #include "progress_line.h"
 
-enum { PIECE_SIZE = 64 * 1024, MARK_SIZE = 20, LAST_REPLY_MS = 30000 };
+enum { PIECE_SIZE = 64 * 1024, MARK_SIZE = 20, LAST_REPLY_MS = 30000, QUEUED_PATIENCE_MS = 200 };
 
 /** What the command that is being sent still lacks. */
 struct unfinished {
@@ -31,7 +31,8 @@ struct transfer {
     uint64_t replies, errors;
     char mark[MARK_SIZE + 1]; /**< the last command echoes it */
     bool saw_mark;
-    bool was_queued; /**< The last reply was QUEUED. */
+    bool has_sent_discard, saw_discard_mark; /**< See send_discard(). */
+    bool was_queued;                         /**< The last reply was QUEUED. */
     struct progress_line progress;
 };
 
@@ -40,6 +41,11 @@ static void count(struct transfer *transfer, struct bzt_reply *reply) {
     if (reply->type == BZT_BULK && reply->size == MARK_SIZE &&
         memcmp(reply->text, transfer->mark, MARK_SIZE) == 0) {
         transfer->saw_mark = true;
+    } else if (transfer->has_sent_discard && reply->type == BZT_BULK &&
+               bzt_reply_is(reply, transfer->mark + 1)) {
+        transfer->saw_discard_mark = true;
+        transfer->replies -=
+            2; /* The replies to the queued ECHO and to DISCARD do not belong to the input. */
     } else if (reply->type != BZT_PUSH) {
         transfer->replies++;
         transfer->was_queued = reply->type != BZT_BULK && bzt_reply_is(reply, "QUEUED");
@@ -151,6 +157,19 @@ static bool end_unfinished(struct transfer *transfer, int timeout_ms, struct bzt
     return bzt_error_set(error, "the input ends in the middle of a command, which was not carried out");
 }
 
+/**
+ * Finds out whether the input has left a transaction open, in which the server has only queued the ECHO of
+ * the mark. It sends DISCARD and the ECHO of a second mark. If EXEC is merely slow, the first mark arrives
+ * first.
+ */
+static bool send_discard(struct transfer *transfer, struct bzt_error *error) {
+    struct bzt_client *client = transfer->session->client;
+    transfer->has_sent_discard = true;
+    return (bzt_client_append_words(client, "DISCARD", NULL) &&
+            bzt_client_append_words(client, "ECHO", transfer->mark + 1, NULL)) ||
+           bzt_error_set(error, "out of memory");
+}
+
 /** Waits for the replies to all that was sent. */
 static bool wait_for_the_rest(struct transfer *transfer, struct bzt_error *error) {
     struct cli_session *session = transfer->session;
@@ -163,7 +182,16 @@ static bool wait_for_the_rest(struct transfer *transfer, struct bzt_error *error
     if (!bzt_client_append_words(session->client, "ECHO", transfer->mark, NULL))
         return bzt_error_set(error, "out of memory");
     while (!transfer->saw_mark) {
-        enum bzt_outcome outcome = take_replies(transfer, (int)timeout_ms, error);
+        const bool may_be_in_transaction = transfer->was_queued && !transfer->has_sent_discard;
+        enum bzt_outcome outcome =
+            take_replies(transfer, may_be_in_transaction ? QUEUED_PATIENCE_MS : (int)timeout_ms, error);
+        if (transfer->saw_discard_mark)
+            return bzt_error_set(error, "the input ends without EXEC, so its transaction was discarded");
+        if (outcome == BZT_TIMED_OUT && may_be_in_transaction) {
+            if (!send_discard(transfer, error))
+                return false;
+            continue;
+        }
         if (outcome == BZT_TIMED_OUT && transfer->was_queued)
             bzt_error_set(error,
                           "no reply for %u s after a queued command: either the input ends without EXEC, or "

@@ -152,11 +152,36 @@ def check_lost_transaction(cli, server):
             wait_until(lambda: not client.ask("CLIENT", "LIST", "ID", int(number)), "the connection is closed")
             _, error = program.communicate(rest, timeout=TIMEOUT_S)
         expect(program.returncode == FAILED and client.ask("EXISTS", "lost") == 0, "%r: %r" % (begin, error))
-    for options, status in ((), 0), (("-e",), FAILED), (("--pipe", "--read-timeout", "1"), FAILED):
+    for options, status in ((), 0), (("-e",), FAILED), (("--pipe",), FAILED):
         cli.run(*options, input=b"multi\r\nset lost 1\r\n", status=status)
         expect("input ends without EXEC" in cli.error, cli.error)
+    said = cli.run("--pipe", "--read-timeout", "3600", input=b"multi\r\nset lost 1\r\n", status=FAILED)
+    expect(said == "errors: 0, replies: 2\n" and client.ask("EXISTS", "lost") == 0, said)
     cli.run(input=b"multi\nexit\n")
     expect("input ends without EXEC" in cli.error, cli.error)
+
+
+def check_slow_exec(cli_program):
+    """--pipe succeeds if EXEC takes so long that the tool asks whether a transaction is still open."""
+    def serve():
+        with listener.accept()[0] as connection, connection.makefile("rb") as lines:
+            def skip_to(word):
+                next(line for line in lines if line.strip() == word)
+
+            def read_echo():
+                skip_to(b"ECHO")
+                return next(lines) + next(lines)
+
+            mark = read_echo()
+            connection.sendall(b"+OK\r\n+QUEUED\r\n")
+            skip_to(b"DISCARD")
+            connection.sendall(b"*1\r\n+PONG\r\n" + mark + b"-ERR DISCARD without MULTI\r\n" + read_echo())
+
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        threading.Thread(target=serve, daemon=True).start()
+        cli = Cli(cli_program, "-2", "-p", str(listener.getsockname()[1]))
+        said = cli.run("--pipe", input=b"multi\r\nping\r\nexec\r\n")
+    expect(said == "errors: 0, replies: 3\n" and cli.error == "", said + cli.error)
 
 
 class AtTerminal:
@@ -221,6 +246,7 @@ def main():
     parser.add_argument("--cli", required=True)
     arguments = parser.parse_args()
     check_flood(arguments.cli)
+    check_slow_exec(arguments.cli)
     check_wrong_keys(arguments.cli)
     with stopped_at_end(ServerProcess(arguments.server, "--appendonly", "no", "--save", "")) as server:
         cli = Cli(arguments.cli, "-p", str(server.port))
