@@ -175,13 +175,27 @@ static int sync_parent(const char *path) {
 }
 
 /**
+ * Writes the new database into a directory, and copies the mark of an unfinished import. The file that is the
+ * mark has no log position, so it is copied even if the restored point precedes the import.
+ */
+static blitzdb_status restore_into(struct tool *tool, const char *path, blitzdb_history_point *point) {
+    blitzdb_status status = blitzdb_history_restore(tool->dir, path, &tool->options, point);
+    if (status != BLITZDB_OK || !bzs_import_directory_is_marked(tool->dir) ||
+        bzs_import_mark_directory(path) == BLITZDB_OK)
+        return status;
+    snprintf(tool->error.text, sizeof tool->error.text, "cannot create %.150s/%s", path,
+             BZS_IMPORT_PARTIAL_FILE);
+    return BLITZDB_IO;
+}
+
+/**
  * Restores under a temporary name and then renames the result, because a server would take the directory of
  * a killed run for a new, empty database. A directory that exists may be a mount point, so it is used as it
  * is.
  */
 static blitzdb_status restore(struct tool *tool, blitzdb_history_point *point) {
     if (access(tool->output, F_OK) == 0)
-        return blitzdb_history_restore(tool->dir, tool->output, &tool->options, point);
+        return restore_into(tool, tool->output, point);
     char partial[PATH_MAX], lock[PATH_MAX + 8];
     size_t size = strlen(tool->output);
     while (size > 1 && tool->output[size - 1] == '/')
@@ -189,7 +203,7 @@ static blitzdb_status restore(struct tool *tool, blitzdb_history_point *point) {
     snprintf(partial, sizeof partial, "%.*s.partial-XXXXXX", (int)size, tool->output);
     if (mkdtemp(partial) == NULL)
         return refuse_output(tool);
-    blitzdb_status status = blitzdb_history_restore(tool->dir, partial, &tool->options, point);
+    blitzdb_status status = restore_into(tool, partial, point);
     if (status == BLITZDB_OK)
         return rename(partial, tool->output) == 0 && sync_parent(tool->output) == 0 ? status
                                                                                     : refuse_output(tool);
@@ -204,9 +218,11 @@ static int run_recover(struct tool *tool) {
     blitzdb_status status = restore(tool, &point);
     if (status == BLITZDB_OK) {
         progress_line_clear(&tool->progress);
-        /* The output is not marked, because the restored point may lie before the import began. */
-        if (bzs_import_directory_is_marked(tool->dir))
+        if (bzs_import_directory_is_marked(tool->output)) {
             bzs_import_warn(tool->dir);
+            fprintf(stderr, "%s has the same mark; if this point precedes the import, delete its file %s\n",
+                    tool->output, BZS_IMPORT_PARTIAL_FILE);
+        }
         printf("%s holds the data as of position %" PRIu64 ", which the log had reached at %s.\n",
                tool->output, point.position, history_time_print(point.time_ms).text);
         return EXIT_SUCCESS;

@@ -269,6 +269,11 @@ def expect_partial_directory(place, name):
     for words in ("--dir", name, "dbsize"), ("recover", "--dir", name, "--position", "0", "-o", "recovered"):
         place.run(0, *words)
         expect(warning in place.said, place.said)
+    os.mkdir(place.path("existing"))
+    place.run(0, "recover", "--dir", name, "--position", "0", "-o", "existing")
+    for output in "recovered", "existing":
+        place.run(0, "--dir", output, "dbsize")
+        expect(warning in place.said, "%s is not marked: %s" % (output, place.said))
     place.run(0, "check", name, "--salvage", "partial")
     expect(warning in place.said, place.said)
     server = place.blitzdb("--dir", place.path("partial"))
