@@ -502,6 +502,17 @@ def move_between_lists(source, one, two):
         source.client.ask(*dice.choice(forms).format(dice.choice(keys), dice.choice(keys), number).split())
 
 
+def leave_out_mirrored_list(place, source, one, two):
+    """The copy that the import keeps of a list is dropped when the list is replaced by a key that is left out."""
+    for server in (source.client, one, two):
+        until(lambda server=server: server.ask("FLUSHALL") == b"OK", "the server is empty")
+    tool = Import(place, source.url, "-p", one.port, "--replace").hear("caught up")
+    run(source, "RPUSH foo a b c", "RPOPLPUSH foo bar", "ARSET array 0 x", "RENAME array foo", "RENAME foo array",
+        "LPUSH foo z", "RPOPLPUSH foo bar")
+    tool.finish(3).hear('"key":"array"')
+    same("the moved elements", one.ask("LRANGE", "bar", 0, -1), [b"z", b"c"])
+
+
 @case
 def groups(place):
     source = start_redis(place, "redis-8.8", "--enable-debug-command", "yes")
@@ -526,6 +537,7 @@ def groups(place):
         move_between_lists(source, one, two)
         tool.finish().hear("verified")
         refuse_unnamed_keys(place, source, one, two)
+        leave_out_mirrored_list(place, source, one, two)
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 #include "follow/left_out.h"
 
 #include "entry.h"
+#include "follow/list_mirror.h"
 
 /* A key of any keyspace. */
 struct key {
@@ -50,7 +51,7 @@ bool bzx_left_out_add(struct bzx_applier *applier, unsigned keyspace, struct bzs
                         BLITZDB_KEYSPACES_MAX);
     if (blitzdb_set(handle, key.data, key.size, "", 0) != BLITZDB_OK)
         return bzx_fail_memory(applier->failure);
-    return bzx_applier_delete(applier, keyspace, key);
+    return bzx_list_mirror_drop(applier, key) && bzx_applier_delete(applier, keyspace, key);
 }
 
 /* ---- Commands ---- */

@@ -25,7 +25,9 @@ static bool add_mirror(struct bzx_applier *applier, struct bzs_slice key) {
     return bzx_cross_slot_fetch(applier, applier->mirror, key);
 }
 
-static bool drop_mirror(struct bzx_applier *applier, struct bzs_slice key) {
+bool bzx_list_mirror_drop(struct bzx_applier *applier, struct bzs_slice key) {
+    if (!is_mirrored(applier, key))
+        return true;
     if (blitzdb_del(applier->mirrored_keys, key.data, key.size) != BLITZDB_OK)
         return bzx_fail_memory(applier->failure);
     return bzx_cross_slot_run(applier, applier->mirror, (struct bzs_slice[]){{"DEL", 3}, key}, 2);
@@ -42,7 +44,7 @@ bool bzx_list_mirror_update(struct bzx_applier *applier, struct bzx_aof_command 
             if (bzx_aof_is(command, "LPUSH RPUSH LPOP RPOP LREM LTRIM LSET LINSERT LPUSHX RPUSHX "
                                     "PEXPIREAT EXPIREAT PEXPIRE EXPIRE PERSIST"))
                 return bzx_cross_slot_run(applier, applier->mirror, command.argv, command.argc);
-            if (!drop_mirror(applier, command.argv[i]))
+            if (!bzx_list_mirror_drop(applier, command.argv[i]))
                 return false;
         }
     return true;

@@ -21,6 +21,8 @@ bool bzx_list_mirror_move(struct bzx_applier *applier, struct bzx_aof_command co
 /** Applies any other command to the mirrors that it changes, or drops them. */
 bool bzx_list_mirror_update(struct bzx_applier *applier, struct bzx_aof_command command,
                             const struct bzx_command_keys *keys);
+/** Drops the mirror of a key, if the key has one. */
+bool bzx_list_mirror_drop(struct bzx_applier *applier, struct bzs_slice key);
 /** Drops all mirrors. */
 void bzx_list_mirror_clear(struct bzx_applier *applier);
 
