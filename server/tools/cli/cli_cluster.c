@@ -42,7 +42,9 @@ static const struct bzt_member *find_member(const struct task *task) {
     return NULL;
 }
 
-/** Looks up a node of the cluster. Version 0.1.1 cannot do that, but its endpoints are the member addresses.
+/**
+ * Looks up a node of the cluster. This fails with version 0.1.1, which needs no lookup, because its endpoints
+ * are the member addresses.
  */
 static bool find_place(struct task *task, const char *name, struct bzt_node_place *node_out) {
     struct bzt_reply *list = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "ADDRESSES", NULL});
@@ -59,7 +61,7 @@ static bool find_place(struct task *task, const char *name, struct bzt_node_plac
  */
 static bool ask_member(const struct bzt_visit *visit, const struct bzt_member *member,
                        struct bzt_group *view_out) {
-    struct bzt_endpoint endpoint = *visit->endpoint; /* It shares all but the address with the visit's. */
+    struct bzt_endpoint endpoint = *visit->endpoint; /* The copy borrows everything but the address. */
     endpoint.host = strdup(endpoint.host);
     endpoint.port = endpoint.socket = NULL;
     struct bzt_visit direct = {
@@ -135,7 +137,10 @@ static void warn_of_difference(const struct bzt_info_line *line) {
     fputc('\n', stderr);
 }
 
-/** Differences do not change the exit status, because a rolling change of a setting waits for that. */
+/**
+ * Warns of settings that differ between the members. This does not change the exit status, because a script
+ * that changes a setting on one member after another waits for status 0 between its steps.
+ */
 static void warn_of_differences(struct bzt_visit *visit) {
     static const char prefix[] = "group_difference";
     struct bzt_reply *info = bzt_visit_call(visit, (const char *[]){"INFO", "replication", NULL});
@@ -290,8 +295,8 @@ static bool turn_to_node(struct task *task, const struct bzt_node *node) {
 }
 
 /**
- * Connects to the leader that owns the next slots, and waits until it knows the target group. Slot maps take
- * a moment to spread.
+ * Connects to the leader that owns the next slots, and waits until that leader knows the target group,
+ * because gossip takes a moment to spread the slot map.
  */
 static bool find_slot_range(struct task *task, struct slot_range *slot_range) {
     bool has_met = false;

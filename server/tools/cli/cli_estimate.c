@@ -1,4 +1,4 @@
-/* --estimate-compression: copies a sample of the values into a database of its own, and compresses them. */
+/* --estimate-compression: copies a sample of the values into a private database, and compresses them. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -16,7 +16,7 @@ enum { SAMPLE_KEYS = 50000, SAMPLE_BYTES = 24 << 20 };
 struct sampled_type {
     const char *name;
     const char *measure, *measure_subcommand, *read;
-    int64_t size_max; /**< A value that measures more cannot be compressed, and is not read. */
+    int64_t size_max; /**< A larger value cannot be compressed, and is not read. */
 };
 
 static const struct sampled_type types[] = {
@@ -125,7 +125,7 @@ static bool take_keys(void *user, const struct bzt_reply *keys) {
     return !estimate->has_failed && estimate->is_complete;
 }
 
-/** Converts the sample with a codec. */
+/** Compresses the sample with a codec, or decompresses it if `codec` is NULL. */
 static blitzdb_status compress_sample(blitzdb *db, const blitzdb_codec *codec,
                                       blitzdb_compression_info *info) {
     blitzdb_status status = blitzdb_set_codec(db, codec);

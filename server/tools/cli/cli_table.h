@@ -20,8 +20,8 @@ int cli_table_cell(FILE *out, struct bzs_slice text, int width_max);
 struct bzs_slice cli_table_text(const struct bzt_reply *reply);
 
 /**
- * Prints the RESP3 reply of FT.SEARCH, FT.AGGREGATE or FT.CURSOR READ. Returns false if it is not a plain
- * table.
+ * Prints the RESP3 reply of FT.SEARCH, FT.AGGREGATE or FT.CURSOR READ. Returns false, and prints nothing, if
+ * the reply cannot be shown as a table.
  */
 bool cli_table_answer(FILE *out, const struct bzt_reply *reply);
 

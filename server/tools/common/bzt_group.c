@@ -117,7 +117,9 @@ static bool has_choice(const struct bzt_place *place) {
     return strcmp(place->endpoint, place->direct) != 0;
 }
 
-/** A tool that has reached its first member without the announced endpoint runs inside the members' network.
+/**
+ * Returns true if the tool runs inside the members' network. That is assumed if it has reached its first
+ * member through a Unix socket or the direct address, instead of the announced endpoint.
  */
 static bool is_inside(const struct bzt_visit *visit, const char *address) {
     char name[BZT_ENDPOINT_NAME_SIZE];
@@ -148,7 +150,10 @@ static bool ask_once(struct bzt_visit *visit) {
     return is_target;
 }
 
-/** If the other address fails too, the member is probably down, so the first error and the order are kept. */
+/**
+ * Tries the member's other address. If that fails too, the member is probably down, so the first error is
+ * reported and the first address remains the preferred one.
+ */
 static bool ask_at_other_address(struct bzt_visit *visit) {
     const struct bzt_error first = visit->error;
     visit->goes_direct = !visit->goes_direct;

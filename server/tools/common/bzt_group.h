@@ -12,7 +12,7 @@ enum { BZT_MEMBERS_MAX = 9, BZT_GROUP_WORD_SIZE = 48, BZT_GROUP_PAUSE_MS = 50 };
 
 /** A member, as INFO describes it. */
 struct bzt_member {
-    char address[BZT_ENDPOINT_NAME_SIZE]; /**< its `group-address`, without the port for members */
+    char address[BZT_ENDPOINT_NAME_SIZE]; /**< its `group-address`, without the "@port" suffix */
     char role[BZT_GROUP_WORD_SIZE];       /**< leader, follower, replica or joining */
     uint64_t position, lag_bytes, silent_ms;
     struct bzt_place place;
@@ -22,11 +22,11 @@ struct bzt_member {
 struct bzt_group {
     char state[BZT_GROUP_WORD_SIZE]; /**< the state of that member; empty on a standalone server */
     char id[BZT_GROUP_WORD_SIZE];
-    char leader[BZT_ENDPOINT_NAME_SIZE]; /**< empty if it knows no leader */
+    char leader[BZT_ENDPOINT_NAME_SIZE]; /**< empty if that member knows no leader */
     uint64_t term, lag_max_ms;
     uint64_t slow_sync_ms; /**< how long a sync of that member takes if its disk is slow, and otherwise 0 */
     uint64_t missing_founders; /**< how many founding members have yet to join a converted single server */
-    bool is_replica;   /**< That member is a read replica, which a leader of version 0.1.1 cannot tell. */
+    bool is_replica;   /**< That member is a read replica. A leader of version 0.1.1 does not report this. */
     bool is_disk_full; /**< That member is paused, because its Raft log has no room. */
     bool has_snapshot_failed; /**< That member could not store its last Raft snapshot. */
     unsigned count;
@@ -39,7 +39,7 @@ struct bzt_visit {
     struct bzt_client *client;     /**< NULL: not connected */
     struct bzt_group group;        /**< the most recent view of the group */
     struct bzt_error error;        /**< why a call returned false or NULL */
-    struct bzt_place target;       /**< the member that was turned to; empty at the first server */
+    struct bzt_place target;       /**< the current member; empty while at the first server */
     bool goes_direct;              /**< the members' own hosts are tried before their announced endpoints */
 };
 
@@ -61,8 +61,8 @@ struct bzt_reply *bzt_visit_call(struct bzt_visit *visit, const char *const word
 bool bzt_visit_ask(struct bzt_visit *visit);
 
 /**
- * Connects to the leader, and waits up to the connect timeout for one to appear. It stays on a standalone
- * server.
+ * Connects to the leader, and waits up to the connect timeout for one to appear. A connection to a standalone
+ * server is kept as it is.
  */
 bool bzt_visit_leader(struct bzt_visit *visit);
 

@@ -24,32 +24,32 @@ enum bzt_option_kind {
     BZT_OPTION_FLAG,    /**< no value; sets a bool to true */
     BZT_OPTION_CHOICE,  /**< no value; sets an enumeration to `least` */
     BZT_OPTION_TEXT,    /**< const char *: the argument itself */
-    BZT_OPTION_ONCE,    /**< the same, initially NULL; a repetition is refused */
+    BZT_OPTION_ONCE,    /**< like TEXT, but the target starts as NULL and a repetition is refused */
     BZT_OPTION_NUMBER,  /**< uint64_t, from `least` to `most` */
     BZT_OPTION_SECONDS, /**< double, from `least` to `most` milliseconds */
     BZT_OPTION_WORD,    /**< an enumeration: the index of the word in `words` */
 };
 
 struct bzt_option_row {
-    const char *name, *short_name; /**< the short one may be NULL */
+    const char *name, *short_name; /**< `short_name` may be NULL */
     enum bzt_option_kind kind;
     void *target;
     uint64_t least, most;
     const char *const *words; /**< ends with NULL */
 };
 
-/** The arguments of a program, and where its reader stands. */
+/** The arguments of a program, and the index of the argument that is being parsed. */
 struct bzt_arguments {
     int argc;
     char **argv;
     int index;
 };
 
-/** What an argument was. */
+/** The result of parsing one argument. */
 enum bzt_option {
-    BZT_OPTION_OTHER, /**< none of ours */
-    BZT_OPTION_TAKEN, /**< taken; the index stands on its last word */
-    BZT_OPTION_WRONG, /**< ours, but wrong; see the error */
+    BZT_OPTION_OTHER, /**< The option is not in the table. */
+    BZT_OPTION_TAKEN, /**< The option was parsed, and the index is that of its last word. */
+    BZT_OPTION_WRONG, /**< The option is in the table, but is used wrongly; see the error. */
 };
 
 /** Takes the argument at the index, with its value, if it is in the table. */

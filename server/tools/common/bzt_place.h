@@ -22,7 +22,7 @@ void bzt_place_init(struct bzt_place *place, const char *address);
 
 /**
  * Parses the value of a `group_endpoint` field of INFO, or of a line of CLUSTER ADDRESSES. An endpoint
- * without a host gets that of `source`, the server that has sent the text.
+ * without a host gets the host of `source`, the server that has sent the text.
  */
 bool bzt_place_read(const char *text, const struct bzt_endpoint *source, struct bzt_place *place_out);
 

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief A non-blocking socket to a server, plain or with TLS, and waiting for it.
+ * @brief Opens a non-blocking socket to a server, with or without TLS, and waits for it to become ready.
  */
 #ifndef BLITZDB_TOOLS_SOCKET_H
 #define BLITZDB_TOOLS_SOCKET_H
@@ -27,7 +27,7 @@ enum bzt_wait {
 };
 
 /**
- * Waits until one of the poll() events is there.
+ * Waits until one of the poll() events occurs.
  * @param interrupt_fd may be -1
  * @param timeout_ms negative: no limit
  */

@@ -28,7 +28,7 @@ struct bzt_tls {
     gnutls_typed_vdata_st expected[2]; /**< the expected name and purpose of the server's certificate */
     char name[NAME_ROOM];
     bool is_open;    /**< true from the handshake until a failure or close_notify */
-    bool has_unsent; /**< the library holds a record that the socket did not take */
+    bool has_unsent; /**< GnuTLS holds a record that the socket has not accepted yet */
 };
 
 /* -- The context ---------------------------------------------------------------------------------- */

@@ -3,8 +3,8 @@
  * @brief The client side of TLS on a non-blocking descriptor.
  *
  * A context holds the certificates and keys for all connections to one server, and must outlive them. No
- * function here blocks. The tools use this module through bzt_socket.h. In a build without TLS no context can
- * be created.
+ * function here waits for the network. The tools use this module through bzt_socket.h. In a build without TLS
+ * no context can be created.
  */
 #ifndef BLITZDB_TOOLS_TLS_H
 #define BLITZDB_TOOLS_TLS_H
@@ -66,8 +66,8 @@ ssize_t bzt_tls_receive(struct bzt_tls *tls, void *data, size_t size);
 void bzt_tls_end_sending(struct bzt_tls *tls);
 
 /**
- * Appends advice to an error if the server closed the connection before its first reply. Returns false if it
- * has no advice.
+ * Appends advice to an error if the server closed the connection before its first reply. Returns false if
+ * there is no advice.
  */
 bool bzt_tls_advise(const struct bzt_tls *tls, struct bzt_error *error);
 

@@ -3,9 +3,9 @@
  * @brief The collections of blitzdb-crashtest. Each client has a hash, a set, a sorted set, a list and a
  * stream, and a copy of each.
  *
- * Their elements are values (crashtest_value.h) numbered from 1. A write adds the next one or, once the
- * collection is large, removes the oldest. The version is the number of writes, and determines the whole
- * content.
+ * Their elements are values (crashtest_value.h) numbered from 1. A write adds the next element. Once the
+ * collection is large, every second write removes the oldest element instead. The version is the number of
+ * writes, and determines the whole content.
  */
 #ifndef BLITZDB_CRASHTEST_COLLECTION_H
 #define BLITZDB_CRASHTEST_COLLECTION_H

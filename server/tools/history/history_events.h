@@ -18,7 +18,7 @@ struct history_events {
     blitzdb_history_event chosen; /**< the event nearest to `around_ms`, or else the last one */
 };
 
-/** Prints an event to standard output, unless it is too far from the time. */
+/** Prints an event to standard output, unless it is more than `within_ms` from `around_ms`. */
 void history_events_add(struct history_events *events, const blitzdb_history_event *event);
 /** Ends the listing with the command that undoes the chosen event. */
 void history_events_finish(const struct history_events *events, const char *dir);

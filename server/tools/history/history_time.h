@@ -13,7 +13,7 @@ struct history_time_text {
     char text[40];
 };
 
-/** Reads a duration such as "90s", "1h30m" or "2 days". Returns false if the text is none. */
+/** Reads a duration such as "90s", "1h30m" or "2 days". Returns false if the text is not a duration. */
 bool history_duration_read(const char *text, int64_t *duration_ms_out);
 
 /**

@@ -175,8 +175,8 @@ static int sync_parent(const char *path) {
 }
 
 /**
- * Writes the new database into a directory, and copies the mark of an unfinished import. The file that is the
- * mark has no log position, so it is copied even if the restored point precedes the import.
+ * Writes the new database into a directory, and copies the mark of an unfinished import. The mark is a file
+ * and has no log position, so it is copied even if the restored point precedes the import.
  */
 static blitzdb_status restore_into(struct tool *tool, const char *path, blitzdb_history_point *point) {
     blitzdb_status status = blitzdb_history_restore(tool->dir, path, &tool->options, point);
@@ -189,9 +189,9 @@ static blitzdb_status restore_into(struct tool *tool, const char *path, blitzdb_
 }
 
 /**
- * Restores under a temporary name and then renames the result, because a server would take the directory of
- * a killed run for a new, empty database. A directory that exists may be a mount point, so it is used as it
- * is.
+ * Restores under a temporary name and then renames the result, because a server would mistake the directory
+ * of a killed run for a new, empty database. An existing directory may be a mount point, so it is written
+ * directly.
  */
 static blitzdb_status restore(struct tool *tool, blitzdb_history_point *point) {
     if (access(tool->output, F_OK) == 0)

@@ -30,7 +30,7 @@ unsigned bzx_aof_number_at(struct bzx_aof_command command, size_t index) {
 
 /* ---- Keys ---- */
 
-/** The keys of commands that this server lacks. The first row that matches counts. */
+/** The positions of the keys in commands that BlitzDB lacks. The first row that matches is used. */
 static const struct foreign {
     const char *names; /* whole names, or the part of a name before its dot */
     size_t first, last, step;
@@ -55,7 +55,7 @@ static const struct foreign *find_foreign(struct bzs_slice name) {
     return NULL;
 }
 
-/** Returns the number of ranges that it wrote: 0 if the range is empty, else 1. */
+/** Limits a range to the command's arguments and stores it. Returns 1, or 0 if the range is empty. */
 static size_t put_range(struct bzx_aof_command command, struct bzs_replay_keys range,
                         struct bzs_replay_keys *range_out) {
     range.last = range.last < command.argc ? range.last : command.argc - 1;

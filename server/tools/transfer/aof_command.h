@@ -26,7 +26,10 @@ static inline bool bzx_aof_is(struct bzx_aof_command command, const char *names)
 /** Returns the index of the first argument at or after `from` that is one of these words, or 0. */
 size_t bzx_aof_find_option(struct bzx_aof_command command, size_t from, const char *words);
 
-/** Returns the number in an argument, or UINT_MAX if the argument is missing or is no such number. */
+/**
+ * Returns the number in an argument, or UINT_MAX if the argument is missing or is not a number in the range
+ * of `unsigned`.
+ */
 unsigned bzx_aof_number_at(struct bzx_aof_command command, size_t index);
 
 /** Finds the keys of any command, and returns the number of ranges. No range goes beyond the arguments. */

@@ -1,6 +1,6 @@
 #include "aof_damage.h"
 
-/** A longer argument is assumed to be a value, unless a key has this name. */
+/** An argument above this size is assumed to be a value, unless it names an existing key. */
 enum { SUSPECT_SIZE_MAX = 1024 };
 
 /** A key of any keyspace. */

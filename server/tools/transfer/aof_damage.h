@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Tracks the keys whose value a replay cannot reproduce, so that none of them arrives in part.
+ * @brief Tracks the keys whose value a replay cannot reproduce, so that none of them is imported with an
+ * incomplete value.
  *
  * A key is *damaged* after a command that wrote it was left out, and so is every key that is later computed
  * from it. A damaged key holds a marker, a random string, in the database of the replay. Deleting or
@@ -23,10 +24,10 @@ enum bzx_key_state { BZX_KEY_WHOLE, BZX_KEY_ABSENT, BZX_KEY_SUSPECT, BZX_KEY_DAM
 /** The damage of one replay. */
 struct bzx_damage {
     blitzdb *db;       /**< borrowed */
-    unsigned keyspace; /**< of the last SELECT */
-    bool has_gaps;     /**< something was left out; until then no command needs to be examined */
+    unsigned keyspace; /**< the keyspace of the last SELECT */
+    bool has_gaps;     /**< A command was left out. Before that, no command needs to be examined. */
     bool has_failed;   /**< memory ran out, so a damaged key may lack its marker */
-    /** The marker of a damaged key; that of a suspect lacks the last byte. */
+    /** The marker of a damaged key. The marker of a suspect is the same without the last byte. */
     char marker[sizeof(struct bzs_hash_key) + 1];
 };
 

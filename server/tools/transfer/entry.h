@@ -17,7 +17,7 @@
 /** The type of an entry that is a function library instead of a key. Its value is the code. */
 enum { BZX_TYPE_LIBRARY = 16 };
 
-/** One key with all that belongs to it; the bytes are borrowed. */
+/** One key with its value, type and expiry. The bytes are borrowed. */
 struct bzx_entry {
     const void *key;
     size_t key_size;
@@ -76,7 +76,7 @@ bool bzx_packing_of_rdb(struct bzx_packing *packing, struct bzs_rdb_cursor *from
 /** The latest expiry that the commands of BlitzDB and Redis accept for a field of a hash. */
 #define BZX_FIELD_EXPIRE_MAX_MS (((int64_t)1 << 46) - 1)
 
-/** Lowers the expiry of a key to ::BLITZDB_EXPIRE_MAX_MS. Returns true if it was later. */
+/** Lowers the expiry of a key to ::BLITZDB_EXPIRE_MAX_MS. Returns true if the expiry had to be lowered. */
 bool bzx_entry_clamp_key(struct bzx_entry *entry);
 
 /**

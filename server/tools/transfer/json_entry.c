@@ -16,7 +16,7 @@ bool bzx_document_check(const struct bzx_entry *entry, struct bzx_failure *failu
                        "the JSON document of {%.300s} is invalid: %s at offset %zu", (const char *)key.data,
                        error.message, error.offset);
     bzx_byte_buffer_deinit(&key);
-    return bzx_fail_memory(failure); /* unless the failure above came first */
+    return bzx_fail_memory(failure); /* If the failure above was set, it is kept. */
 }
 
 static blitzdb_status set_text(blitzdb_value *value, const struct bzx_entry *entry) {

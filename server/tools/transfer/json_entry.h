@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief An entry that is a JSON document. Its value is the text, which only a JSON line has had checked.
+ * @brief An entry that is a JSON document. Its value is the text, which has been validated only if it comes
+ * from a JSON line.
  */
 #ifndef BLITZDB_TRANSFER_JSON_ENTRY_H
 #define BLITZDB_TRANSFER_JSON_ENTRY_H
@@ -20,7 +21,8 @@ blitzdb_status bzx_packing_of_document(struct bzx_packing *packing, blitzdb *db,
 
 /**
  * Checks the document, and rewrites its text as BlitzDB prints it: without blanks, and with one form for each
- * string and number. The entry then borrows its value from `packing`, which it may have done before.
+ * string and number. The entry then borrows its value from `packing`, which may be the buffer that held the
+ * old text.
  */
 bool bzx_document_normalize(struct bzx_entry *entry, struct bzx_packing *packing,
                             struct bzx_failure *failure);

@@ -192,7 +192,7 @@ static bool read_part_value(struct decoder *decoder, const blitzdb_json_value *v
     if ((stream->seen & 1U << i) != 0)
         return false;
     stream->seen |= 1U << i;
-    if (i == FIELDS) { /* They are collected as an array of elements, where other types are packed. */
+    if (i == FIELDS) { /* The fields are collected as an array in the buffer that packs other types. */
         bzx_packing_begin(decoder->elements, BLITZDB_TYPE_STREAM);
         return value->kind == BLITZDB_JSON_ARRAY;
     }
@@ -258,7 +258,10 @@ static bool begin_stream(struct decoder *decoder) {
 
 /* ---- JSON documents ---- */
 
-/* Writes a token of a document again, because the parser overwrites the strings of the line. */
+/*
+ * Appends a token to the copy of a document. The copy is needed because the parser overwrites the strings of
+ * the line.
+ */
 static bool copy_token(struct decoder *decoder, const blitzdb_json_value *value) {
     struct bzx_byte_buffer *out = &decoder->elements->bytes;
     const bool is_first = out->size == 0 || strchr("[{:", out->data[out->size - 1]) != NULL;
@@ -311,7 +314,10 @@ static struct object *current_object(struct decoder *decoder) {
     return decoder->level == IN_ENTRY ? &decoder->entry : &decoder->element;
 }
 
-/* null means an absent member, because programs that work with tables write every column. */
+/*
+ * Reads a member. A null counts as an absent member, because programs that work with tables write every
+ * column.
+ */
 static bool read_member(struct decoder *decoder, const blitzdb_json_value *value) {
     const struct bzs_slice name = decoder->names[decoder->level / 2];
     struct object *object = current_object(decoder);

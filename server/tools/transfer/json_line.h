@@ -10,7 +10,7 @@
 
 #include "entry.h"
 
-/** Room for what is wrong with a line. */
+/** The size of the message that says why a line is invalid. */
 enum { BZX_JSON_REASON_SIZE = 96 };
 
 /** Returns the JSON name for the value of a key that is not a string. */

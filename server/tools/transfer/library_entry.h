@@ -19,7 +19,7 @@ enum bzx_step bzx_library_next(struct bzs_rdb_libraries *libraries, struct bzx_e
 
 /**
  * Stores a library without compiling it, replacing one of the same name. CONDITION_FAILED means that the
- * existing library was kept, and INVALID that the first line is not that of a library.
+ * existing library was kept, and INVALID that the first line is not a valid library header.
  */
 blitzdb_status bzx_library_store(blitzdb *db, const struct bzx_entry *entry, bool keeps_existing);
 

@@ -10,7 +10,7 @@ struct checksums {
     uint64_t name, code;
 };
 
-/* The name of a different version is valid until the set is used again. */
+/* Compares and adds a library. `*name_out` is valid until the set is used again. */
 static enum bzx_library_version add(struct bzx_library_versions *versions, const struct bzx_entry *entry,
                                     struct bzs_slice *name_out) {
     const struct bzs_slice code = {entry->value, entry->value_size};

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief A source that reads a dump.rdb of Redis or Valkey. Arrays and the data of modules are skipped and
- * counted.
+ * @brief A source that reads a dump.rdb of Redis or Valkey. Arrays and the data of modules other than JSON
+ * are skipped and counted.
  */
 #ifndef BLITZDB_TRANSFER_RDB_SOURCE_H
 #define BLITZDB_TRANSFER_RDB_SOURCE_H
@@ -24,7 +24,7 @@ struct bzx_rdb_reader {
     bool has_placed;              /**< the placeholder was used */
 };
 
-/** RDB begins with REDIS or VALKEY. */
+/** Returns true for the first byte of REDIS or VALKEY, with which an RDB begins. */
 static inline bool bzx_rdb_may_begin_with(int byte) {
     return byte == 'R' || byte == 'V';
 }
@@ -36,7 +36,10 @@ bool bzx_rdb_reader_begin(struct bzx_rdb_reader *reader, struct bzx_failure *fai
 enum bzx_step bzx_rdb_reader_next(struct bzx_rdb_reader *reader, struct bzx_entry *entry_out,
                                   struct bzx_failure *failure);
 
-/** Makes an entry of the current record. Returns false if the record is not one, or the cursor has failed. */
+/**
+ * Converts the current record into an entry. Returns false if the record is skipped, or the cursor has
+ * failed.
+ */
 bool bzx_rdb_reader_take(struct bzx_rdb_reader *reader, struct bzx_entry *entry_out);
 
 /** Returns true if the result is not an error, and otherwise describes it in the failure. */

@@ -25,7 +25,10 @@ blitzdb_value *bzx_stream_create(void);
 /** Checks only the structure of the stream, not whether its parts are consistent. */
 bool bzx_stream_is_well_formed(const struct bzx_entry *entry);
 
-/** Loads the stream into a new value of a database. Returns ::BLITZDB_CORRUPT if the entry is no stream. */
+/**
+ * Loads the stream into a new value of a database. Returns ::BLITZDB_CORRUPT if the entry is not a valid
+ * stream.
+ */
 blitzdb_status bzx_stream_read(const struct bzx_entry *entry, blitzdb *db, blitzdb_value **value_out);
 
 /** Like bzx_stream_read(), but uses the database of bzx_stream_create(). Returns NULL after a failure. */

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Writes a stream as an array of JSON: its entries, its ids, and each group with its consumers and
- * pending entries. json_source.h reads it.
+ * @brief Writes a stream as a JSON array: its entries, its ids, and each group with its consumers and pending
+ * entries. json_line.h decodes that array.
  */
 #ifndef BLITZDB_TRANSFER_STREAM_JSON_H
 #define BLITZDB_TRANSFER_STREAM_JSON_H

@@ -28,7 +28,10 @@ static uint64_t least_size(const void *text, size_t size) {
     return may_be_number ? 0 : size;
 }
 
-/* Returns the bytes that stay in memory for certain. What expires may be gone before the import ends. */
+/*
+ * Returns a lower bound on the memory that an entry needs. Keys and fields with an expiry are not counted,
+ * because they may be gone before the import ends.
+ */
 static uint64_t certain_size(const struct bzx_entry *entry) {
     uint64_t size = entry->key_size;
     blitzdb_element element;
@@ -65,7 +68,7 @@ static void add(struct bzx_survey *survey, const struct bzx_entry *entry, bool m
         survey->highest_keyspace = entry->keyspace;
 }
 
-/* Marks a key in a Bloom filter. Returns false if the key certainly comes for the first time. */
+/* Marks a key in a Bloom filter. Returns false if the key has certainly not been seen before. */
 static bool mark_seen(uint8_t *seen, const struct bzx_entry *entry) {
     uint32_t bit = blitzdb_crc32c(entry->keyspace, entry->key, entry->key_size) % SEEN_BITS;
     bool was_seen = (seen[bit / 8] >> bit % 8 & 1) != 0;

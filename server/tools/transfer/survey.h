@@ -13,7 +13,7 @@
 struct bzx_survey {
     unsigned highest_keyspace;  /**< the highest keyspace that has keys */
     unsigned possible_keyspace; /**< the highest keyspace that may have keys which match the pattern */
-    bool is_estimate;           /**< it comes from what a server reports, and not from the entries */
+    bool is_estimate;           /**< the figures come from a server's INFO, and not from the entries */
     bool is_quiet;              /**< set by the caller: notices about versions and modules are not printed */
     bool has_unique_keys;       /**< set by the caller: no key comes twice, which makes the survey faster */
     uint64_t keys;

@@ -26,7 +26,7 @@ bool bzx_dump_stream_request(struct bzx_dump_stream *stream, struct bzx_choice c
     return bzt_client_flush(stream->client, &error) || bzx_server_fail(stream->client, &error, failure);
 }
 
-/** Makes a reply the window of the stream. The final OK leaves the window empty for good. */
+/** Makes the bytes of a reply the next input of the stream. The final OK marks the end of the input. */
 static bool take_reply(struct bzx_dump_stream *stream, struct bzt_reply *reply, struct bzx_failure *failure) {
     const char *name = bzt_client_name(stream->client);
     bzt_reply_destroy(stream->reply);

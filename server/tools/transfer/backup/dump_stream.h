@@ -13,17 +13,17 @@
 /** One stream. It must not be moved. The caller sets `client` in a zeroed stream, and the stream owns it. */
 struct bzx_dump_stream {
     struct bzx_file_in in;
-    struct bzx_dump_reader reader; /**< It delivers the entries, of which the libraries come first. */
+    struct bzx_dump_reader reader; /**< Returns the entries, beginning with the libraries. */
     struct bzt_client *client;
     struct bzt_reply *reply; /**< The last reply. The window of `in` points into it. */
-    uint64_t key_count;      /**< An upper bound. */
+    uint64_t key_count;      /**< An upper bound on the number of keys. */
     uint8_t slots[BLITZDB_SLOTS / 8];
 };
 
 /** How the server has answered the request. */
 enum bzx_dump_answer {
     BZX_DUMP_BEGUN,
-    BZX_DUMP_REFUSED, /**< The server lacks the command, or the user a permission. The client is usable. */
+    BZX_DUMP_REFUSED, /**< The command is unknown or not permitted. The client is still usable. */
     BZX_DUMP_NOT_NOW, /**< The member cannot serve a backup at present, but another one may. */
     BZX_DUMP_FAILED,
 };

@@ -51,7 +51,7 @@ static bool keep_library(struct exact_source *self, const struct bzx_entry *entr
 }
 
 /**
- * Makes a stream current that has not ended, preferably the next one that has data. A group that waited for a
+ * Chooses the stream to read next: one that has not ended, and preferably has data. A group that waited for a
  * slower one would have to keep more and more old versions of its keys.
  */
 static enum bzx_step choose_stream(struct exact_source *self, struct bzx_failure *failure) {
@@ -78,8 +78,10 @@ static enum bzx_step choose_stream(struct exact_source *self, struct bzx_failure
     }
 }
 
-/** Makes sure that the current stream is in a block with keys. Libraries, which have blocks of their own, are
- * kept. */
+/**
+ * Advances until the current stream is in a block with keys. Libraries have blocks of their own, and are
+ * saved so that they can be returned after the keys.
+ */
 static enum bzx_step find_keys(struct exact_source *self, struct bzx_failure *failure) {
     for (;;) {
         struct bzx_dump_reader *reader = &self->streams[self->current].reader;
@@ -124,7 +126,10 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     return BZX_STEP_ENTRY;
 }
 
-/** A view cannot be reopened. With this position, a run that resumes scans the server from the beginning. */
+/**
+ * The server's read view cannot be reopened, so this position makes a resumed run scan the server from the
+ * beginning.
+ */
 static void position(const struct bzx_source *source, char text_out[BZX_POSITION_SIZE]) {
     (void)source;
     (void)snprintf(text_out, BZX_POSITION_SIZE, "run none keyspace 0 cursor 0");
@@ -162,7 +167,7 @@ static bool check_slots(const struct exact_source *self, struct bzx_failure *fai
     return true;
 }
 
-/** Requests all streams before it reads any, so that their moments are close to each other. */
+/** Requests all streams before it reads any, so that their points in time are close together. */
 static enum bzx_dump_answer begin_streams(struct exact_source *self, struct bzx_failure *failure) {
     for (unsigned i = 0; i < self->count; i++)
         if (!bzx_dump_stream_request(&self->streams[i], self->choice, failure))

@@ -4,8 +4,8 @@
  *
  * A single Raft group is read from the member that the user has named, or from its leader if that member is
  * not up to date. In a sharded cluster every group is read from its leader, all at the same time, and each as
- * of its own moment. The groups report which slots they owned at that moment. Unless every slot has exactly
- * one owner, a slot was migrating, and the source starts again before it has returned anything.
+ * of its own point in time. The groups report which slots they owned at that moment. Unless every slot has
+ * exactly one owner, a slot was migrating, and the source starts again before it has returned anything.
  */
 #ifndef BLITZDB_TRANSFER_EXACT_SOURCE_H
 #define BLITZDB_TRANSFER_EXACT_SOURCE_H
@@ -15,7 +15,7 @@
 
 /**
  * Creates the source from a connection to the endpoint, which must outlive the source.
- * @param[in,out] client is taken over and set to NULL, unless the server is no BlitzDB
+ * @param[in,out] client is taken over and set to NULL, unless the server is not identified as BlitzDB
  * @param[out] refusal_out is filled if the result is NULL without a failure. The server then cannot send such
  *             a backup to this user, and the caller may scan it instead.
  */

@@ -11,7 +11,7 @@
 #include "entry_source.h"
 #include "target/deployment.h"
 
-/** Uses a connection of its own to the leader. */
+/** Creates the index on a server, over a new connection to the leader. */
 bool bzx_index_restore_on_server(struct bzx_deployment *deployment, const struct bzs_listed_index *listed,
                                  bool keeps_existing, struct bzx_tally *tally, struct bzx_failure *failure);
 

@@ -12,7 +12,7 @@
 #include "library_versions.h"
 #include "replica/topology.h"
 
-/** Stands for all masters of the source. */
+/** A shard number that means all masters of the source. */
 #define BZX_ALL_SHARDS SIZE_MAX
 
 enum { BZX_KNOWN_NAMES = 256, BZX_KNOWN_NAME_SIZE = 22 };
@@ -29,11 +29,13 @@ struct bzx_applier {
     blitzdb *left_out;           /**< the keys that are left out, or NULL if there have been none */
     struct bzs_replay *replay;   /**< runs commands across slots, and is NULL before the first one */
     struct bzs_replay *mirror;   /**< the lists of list_mirror.h, or NULL */
-    blitzdb *mirrored_keys;      /**< another keyspace of `mirror`, which also names the empty lists */
+    blitzdb *mirrored_keys;      /**< a keyspace of `mirror` that names all mirrored lists, even empty ones */
     struct bzx_byte_buffer argv; /**< the arguments of a command that had to be changed */
     bool has_libraries;          /**< A function library has been loaded. */
     bool saw_migration;          /**< The source has moved slots, so the import has to start again. */
-    /** The libraries that full syncs have loaded since the last FUNCTION command, which may outdate them. */
+    /**
+     * The libraries that full syncs have loaded. A FUNCTION command may change them, so it clears this set.
+     */
     struct bzx_library_versions libraries;
     /** A direct-mapped cache of the treatment of each command name (stream_command.c). */
     struct bzx_known_name {
@@ -42,7 +44,7 @@ struct bzx_applier {
     } names[BZX_KNOWN_NAMES];
 };
 
-/** Returns the place of a key in the target. */
+/** Returns the group and the keyspace of the target to which a key belongs. */
 static inline struct bzx_destination bzx_applier_place(const struct bzx_applier *applier, unsigned keyspace,
                                                        struct bzs_slice key) {
     bool is_sharded = bzx_deployment_is_sharded(applier->deployment);

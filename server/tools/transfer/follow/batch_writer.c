@@ -110,7 +110,7 @@ static bool ensure_connection(struct bzx_writer *writer, struct lane *lane) {
     return true;
 }
 
-/* Returns the reply, unless it shows that the command has to be sent again. Then it fills the error. */
+/* Returns the reply. If the command has to be sent again, it returns NULL, and the error says why. */
 static struct bzt_reply *accept_reply(struct bzx_writer *writer, struct lane *lane, struct bzt_reply *reply,
                                       struct bzt_error *error) {
     if (reply != NULL && bzx_deployment_should_retry(reply)) {
@@ -149,7 +149,7 @@ static struct batch *batch_at(struct lane *lane, size_t index) {
     return &lane->batches[(lane->first + index) % (WINDOW + 1)];
 }
 
-/* Hands the batches that this connection has not seen to its client. */
+/* Queues the batches that have not been sent on the current connection. */
 static bool append_batches(struct bzx_writer *writer, struct lane *lane) {
     for (; lane->sent_count < lane->count; lane->sent_count++) {
         char sequence[BZS_DECIMAL_SIZE];
@@ -355,7 +355,7 @@ bool bzx_writer_end(struct bzx_writer *writer) {
     for (unsigned group = 0; group < writer->lane_count; group++)
         if (!call_step(writer, group, "END"))
             return false;
-    /* A server that was restarted before the sync may have lost batches, which END would show. */
+    /* A server that was restarted before the sync may have lost batches. Repeating END detects that. */
     for (uint64_t connections = writer->connections; !bzx_deployment_is_replicated(writer->deployment);
          connections = writer->connections) {
         if (!sync_server(writer))

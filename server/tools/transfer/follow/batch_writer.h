@@ -35,7 +35,10 @@ bool bzx_writer_begin(struct bzx_writer *writer);
 /** Applies the remaining batches, makes them durable, and marks the import as finished. */
 bool bzx_writer_end(struct bzx_writer *writer);
 
-/** Returns true if a group has lost batches that it had acknowledged. Only bzx_writer_begin() can follow. */
+/**
+ * Returns true if a group has lost batches that it had acknowledged. The writer is then unusable until
+ * bzx_writer_begin() is called.
+ */
 bool bzx_writer_has_gap(const struct bzx_writer *writer);
 
 /** Adds a command to the open batch of a group, and sends the batch if it is full. */
@@ -45,7 +48,7 @@ bool bzx_writer_add(struct bzx_writer *writer, struct bzx_destination to, const 
 /** Works like bzx_writer_add(), for a command that is already encoded in RESP. */
 bool bzx_writer_add_raw(struct bzx_writer *writer, struct bzx_destination to, struct bzs_slice command);
 
-/** Sends the open batches. `ticket_out` stands for all commands so far. */
+/** Sends the open batches. `ticket_out` receives a number that identifies all commands added so far. */
 bool bzx_writer_send(struct bzx_writer *writer, uint64_t *ticket_out);
 
 /** Returns true if the target has acknowledged the commands of a ticket. */

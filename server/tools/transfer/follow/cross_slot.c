@@ -143,7 +143,7 @@ static bool leave_out_sort(struct bzx_applier *applier, struct bzx_aof_command c
     return bzx_left_out_spread(applier, 0, command);
 }
 
-/* Returns the database into which a command writes. The last DB option of COPY counts. */
+/* Returns the database into which a command writes. If COPY has several DB options, the last one is used. */
 static unsigned written_keyspace(struct bzx_aof_command command) {
     unsigned keyspace = 0;
     for (size_t i = 3; bzx_aof_is(command, "COPY") && i < command.argc; i++)

@@ -19,7 +19,7 @@ struct bzx_command_keys {
 
 bool bzx_cross_slot_is_needed(struct bzx_aof_command command, const struct bzx_command_keys *keys);
 
-/** Applies the command in database 0. It fails as the functions of batch_writer.h do. */
+/** Applies the command in database 0. A failure is reported as described in batch_writer.h. */
 bool bzx_cross_slot_apply(struct bzx_applier *applier, struct bzx_aof_command command,
                           const struct bzx_command_keys *keys);
 

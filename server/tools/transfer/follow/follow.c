@@ -55,7 +55,7 @@ static bool admit_target(struct bzx_work *work, bool *is_unfinished_out) {
         return false;
     if (*is_unfinished_out)
         (void)fprintf(stderr, "the target holds an unfinished import, whose keys are replaced\n");
-    work->baseline.keys = 0; /* The import deletes them first, so any evicted key is one of the source. */
+    work->baseline.keys = 0; /* The import deletes the old keys, so any evicted key came from the source. */
     return true;
 }
 

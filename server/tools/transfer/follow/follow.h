@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief `import --follow`, which copies a Redis or Valkey as its replica and applies its writes until it is
- * stopped.
+ * @brief `import --follow`, which connects to Redis or Valkey as a replica, copies its keys, and applies its
+ * writes until the user stops the import.
  *
  *     each master --> replica/link.h --> full_sync.h, stream_command.h --> batch_writer.h --> each group
  *

@@ -28,11 +28,11 @@ enum {
 struct master {
     struct bzx_link *link;
     struct bzx_stream_state stream;
-    bool has_keys, is_loaded;       /* Its RDB has been begun, and the latest one has been read to its end. */
-    uint64_t read, marked, applied; /* offsets; `marked` is applied together with the follower's ticket */
+    bool has_keys, is_loaded;       /* A full sync has begun; the latest RDB was read to its end. */
+    uint64_t read, marked, applied; /* offsets; the follower's ticket covers the stream up to `marked` */
     bool has_goal;
-    uint64_t goal, goal_syncs; /* the offset for the probe, and the link's syncs when it was asked for */
-    struct bzt_error obstacle; /* why the goal could not be asked for, or empty */
+    uint64_t goal, goal_syncs; /* the probe's offset, and the link's sync count at that time */
+    struct bzt_error obstacle; /* why the master's offset could not be read, or empty */
     uint64_t resumptions;      /* the partial syncs that have been reported */
 };
 
@@ -102,7 +102,9 @@ static bool find_old_libraries(struct bzx_applier *applier) {
     return true;
 }
 
-/* The target is first changed when a master has accepted PSYNC. */
+/*
+ * Deletes the keys that a full sync replaces. The target is not changed before a master has accepted PSYNC.
+ */
 static bool delete_old_keys(struct follower *self, struct master *master) {
     struct bzx_applier *applier = self->applier;
     bool deletes_all = !self->has_begun && self->history->target_has_keys;
@@ -201,7 +203,10 @@ static bool take_turn(struct follower *self, struct master *master, bool *is_bus
     return true;
 }
 
-/* If the marked offsets have been applied, acknowledges them and marks those of `ticket`. */
+/*
+ * Once the target has applied the previous ticket, acknowledges its offsets to the masters, and records the
+ * offsets that the new `ticket` covers.
+ */
 static void acknowledge(struct follower *self, uint64_t ticket) {
     if (!bzx_writer_has_applied(self->applier->writer, self->ticket))
         return;
@@ -217,7 +222,7 @@ static void acknowledge(struct follower *self, uint64_t ticket) {
 
 /* ---- The lag ---- */
 
-/* Asks a master for its offset, and tells the user once why a cut-over has to wait for that. */
+/* Asks a master for its offset. If that fails during the cut-over, it tells the user each new reason once. */
 static bool ask_goal(struct follower *self, struct master *master) {
     struct bzt_error error = {""};
     const bool has_goal = bzx_link_master_offset(master->link, &master->goal, &error);
@@ -314,7 +319,10 @@ static bool deletes_persistent_data(struct bzx_applier *applier, const struct bz
     return is_persistent;
 }
 
-/* A master without writers still replicates expiries, which are deletions, and the messages of Sentinels. */
+/*
+ * Returns true if a client has written to a master after the import ended. It ignores expiries, which arrive
+ * as deletions, and published messages, because a master replicates those even without writers.
+ */
 static bool has_late_write(struct bzx_applier *applier, struct master *master) {
     struct bzx_link_command command;
     struct bzx_failure ignored = {BZX_EXIT_OK, ""};

@@ -11,7 +11,7 @@
 
 #include "follow/applier.h"
 
-/** What one run of the follower leaves for the next. */
+/** The state that is kept when the import has to start again. */
 struct bzx_follower_history {
     bool target_has_keys; /**< The target may hold keys of an unfinished import. */
     uint64_t commands;    /**< the commands that were applied after the full syncs */

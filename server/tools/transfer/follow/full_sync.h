@@ -2,7 +2,7 @@
  * @file
  * @brief Replaces the keys of one master in the target by those of its RDB.
  *
- * Functions that return false have failed as those of batch_writer.h do.
+ * A function that returns false reports its failure as described in batch_writer.h.
  */
 #ifndef BLITZDB_TRANSFER_FOLLOW_FULL_SYNC_H
 #define BLITZDB_TRANSFER_FOLLOW_FULL_SYNC_H

@@ -75,7 +75,7 @@ static enum bzs_replay_use use_of(struct bzx_aof_command command, enum bzs_repla
     return bzx_aof_is(command, "DEL UNLINK GETDEL GETSET") ? BZS_REPLAY_OVERWRITES : declared;
 }
 
-/* Calls `visit` for each key of a command until it returns false, and returns false then. */
+/* Calls `visit` for each key of a command until `visit` returns false. Returns true if it never did. */
 static bool visit_keys(struct bzx_applier *applier, unsigned keyspace, struct bzx_aof_command command,
                        bool (*visit)(struct bzx_applier *applier, struct key key, enum bzs_replay_use use)) {
     struct bzs_replay_keys ranges[BZS_REPLAY_RANGES_MAX];

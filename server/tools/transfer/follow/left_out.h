@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief Tracks the keys that the target cannot reproduce, so that none of them arrives in part.
+ * @brief Tracks the keys that the target cannot reproduce, so that none of them is imported with an
+ * incomplete value.
  *
  * A key is left out if its type or a command that wrote it is not supported, or if it was computed from such
  * a key. It is deleted in the target, and later commands on it are dropped until the source deletes or
- * overwrites it. Functions that return false have failed as those of batch_writer.h do.
+ * overwrites it. A failure is reported as described in batch_writer.h.
  */
 #ifndef BLITZDB_TRANSFER_FOLLOW_LEFT_OUT_H
 #define BLITZDB_TRANSFER_FOLLOW_LEFT_OUT_H
@@ -19,7 +20,10 @@ bool bzx_left_out_spread(struct bzx_applier *applier, unsigned keyspace, struct 
 /** Returns true if the result of a command depends on a key that is left out. */
 bool bzx_left_out_affects(struct bzx_applier *applier, unsigned keyspace, struct bzx_aof_command command);
 
-/** Forgets the keys that an unaffected command deletes or overwrites. It also takes flushes and SWAPDB. */
+/**
+ * Forgets the left-out keys that a command deletes, overwrites or flushes, and follows SWAPDB. Call it only
+ * if bzx_left_out_affects() is false.
+ */
 bool bzx_left_out_note(struct bzx_applier *applier, unsigned keyspace, struct bzx_aof_command command);
 
 /** Forgets the keys of one master in one keyspace, or in all if `keyspace` is negative. */

@@ -65,7 +65,7 @@ static enum treatment treatment_of(struct bzx_applier *applier, struct bzs_slice
 /* A command on its way to the target. */
 struct write {
     struct bzx_aof_command command;
-    struct bzs_slice raw; /* It is empty if the command was changed. */
+    struct bzs_slice raw; /* The command as received, or empty if it was changed. */
     unsigned keyspace;
     size_t shard;
 };
@@ -124,7 +124,10 @@ static struct bzs_slice *copy_arguments(struct bzx_applier *applier, struct writ
     return argv;
 }
 
-/* Removes conditions, which were met, and options that only newer servers have. */
+/*
+ * Removes the options that only newer servers have. Their conditions can be dropped, because the source
+ * replicates a command only if its condition was met.
+ */
 static bool translate(struct bzx_applier *applier, struct write *write) {
     const struct bzx_aof_command command = write->command;
     if (command.argc == 3 && command.argv[0].size == 3) /* This is a plain SET. */

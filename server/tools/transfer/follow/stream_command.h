@@ -3,7 +3,7 @@
  * @brief Applies one command of a master's replication stream to the target.
  *
  * Most commands are passed on unchanged. MULTI and EXEC are dropped, because nobody uses the target before
- * the import has ended, and it ends only between transactions.
+ * the import has ended, and the import ends only between transactions.
  */
 #ifndef BLITZDB_TRANSFER_FOLLOW_STREAM_COMMAND_H
 #define BLITZDB_TRANSFER_FOLLOW_STREAM_COMMAND_H
@@ -17,7 +17,7 @@ struct bzx_stream_state {
     bool in_transaction;
 };
 
-/** It fails as the functions of batch_writer.h do. */
+/** Applies a command. A failure is reported as described in batch_writer.h. */
 bool bzx_stream_command_apply(struct bzx_applier *applier, struct bzx_stream_state *stream,
                               const struct bzx_link_command *command);
 

@@ -20,7 +20,7 @@ struct rdb_sink {
     struct bzx_seen_keys seen;
     struct bzx_library_versions libraries;
     struct bzx_byte_buffer scratch; /* the elements of the current entry, or its key as JSON */
-    struct bzx_failure *failure;    /* of the current call */
+    struct bzx_failure *failure;    /* the failure argument of the current call */
 };
 
 static int write_bytes(void *user, const void *data, size_t size) {
@@ -28,7 +28,7 @@ static int write_bytes(void *user, const void *data, size_t size) {
     return !bzx_file_out_write(&self->out, data, size, self->failure);
 }
 
-/** Reports a failure of the writer. A failure of the file has been reported already, and it wins. */
+/** Reports a failure of the writer. If writing the file has failed, that earlier failure is kept. */
 static bool fail_to_write(struct rdb_sink *self) {
     if (self->writer.status == BLITZDB_NO_MEMORY)
         return bzx_fail_memory(self->failure);

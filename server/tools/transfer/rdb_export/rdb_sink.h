@@ -12,7 +12,10 @@
 struct bzx_rdb_sink_options {
     const char *path; /**< "-" is standard output */
     enum bzs_rdb_target target;
-    /** The source may return a key twice, as SCAN does. Redis refuses such a file, so the first one wins. */
+    /**
+     * The source may return a key twice, as SCAN does. Redis refuses such a file, so only the first copy is
+     * written.
+     */
     bool may_repeat_keys;
     struct bzx_progress *progress; /**< its line is cleared before a message */
 };

@@ -19,7 +19,10 @@ bool bzx_change_watch_sample(struct bzx_change_watch *watch, const char *info) {
                                        .saved_at_s = bzt_info_number(info, "rdb_last_save_time"),
                                        .keys = count_keys(info)};
     bool has_saved = watch->saved_at_s != before.saved_at_s || watch->changes < before.changes;
-    /* A save that was already running leaves the changes since its start, which may precede the sample. */
+    /*
+     * A save that was already running resets the counter only to the changes since its start, and those may
+     * precede the previous sample.
+     */
     uint64_t known = has_saved && !before.is_saving ? 0 : before.changes;
     return before.has_sample && (watch->changes > known || watch->keys > before.keys);
 }

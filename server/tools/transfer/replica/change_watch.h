@@ -11,7 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** It starts zeroed. */
+/** The previous sample. The structure starts zeroed. */
 struct bzx_change_watch {
     bool has_sample, is_saving;
     uint64_t changes, saved_at_s, keys;

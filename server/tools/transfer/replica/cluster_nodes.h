@@ -16,12 +16,13 @@ struct bzx_cluster_nodes {
     struct bzx_servers servers;
     uint16_t owners[BZX_SLOT_COUNT]; /**< ::BZX_NO_NODE for a slot that is not covered */
     uint16_t myself;
-    bool is_migrating; /**< that node is importing or exporting a slot */
+    bool is_migrating; /**< the node `myself` is importing or exporting a slot */
 };
 
 /**
  * Returns NULL if the text is malformed or memory ran out.
- * @param prefers_hostnames use the hostname of a node that announces one, as a certificate is issued for it
+ * @param prefers_hostnames use the hostname of a node that announces one, because certificates are issued for
+ * hostnames
  */
 struct bzx_cluster_nodes *bzx_cluster_nodes_parse(struct bzs_slice text, bool prefers_hostnames);
 

@@ -13,7 +13,7 @@ struct bzx_command_stream {
     struct bzx_byte_buffer bytes; /**< the caller appends to it after ::BZX_LINK_IDLE */
     size_t parsed;
     struct bzs_resp resp;
-    uint64_t offset; /**< after the last command that was returned */
+    uint64_t offset; /**< the offset after the last command that was returned */
     unsigned keyspace;
 };
 

@@ -16,14 +16,14 @@ enum { SPOOL_MEMORY_BYTES = 32 << 20 };
 enum rdb_state { RDB_NONE, RDB_ANNOUNCED, RDB_CUT };
 
 struct bzx_link {
-    struct bzx_source source; /* reads `rdb`; it is first so that it leads back to the link */
+    struct bzx_source source; /* reads `rdb`; it is first so that it can be cast to the link */
     const struct bzx_topology *topology;
     size_t shard;
     struct bzx_spool *spool;
     struct bzx_receiver *receiver;
     struct bzt_client *observer; /* the second connection, or NULL */
 
-    uint64_t full_syncs; /* announced to the consumer */
+    uint64_t full_syncs; /* the full syncs that were announced to the consumer */
     char id[BZX_REPLICATION_ID_SIZE];
     enum rdb_state rdb_state;
     bool saw_migration;

@@ -5,9 +5,9 @@
  *     master --> the link's thread --> spool (memory, then a temporary file) --> bzx_link_next()
  *
  * The thread reads as fast as the master sends, because a master drops a replica that falls behind. It also
- * acknowledges offsets, and reconnects for as long as the link is open, after a failover to the new master.
- * The consumer sees a full sync and then commands. A partial resync is invisible to it. After a new full
- * resync it sees the remaining whole commands of the old stream, and then another full sync.
+ * acknowledges offsets, and reconnects for as long as the link is open. After a failover it connects to the
+ * new master. The consumer sees a full sync and then commands. The consumer does not notice a partial resync.
+ * After a new full resync it sees the remaining whole commands of the old stream, and then another full sync.
  *
  * One thread at a time uses a link, except where a function says otherwise.
  */
@@ -48,7 +48,7 @@ enum bzx_link_event {
 struct bzx_link_status {
     bool is_connected;
     uint64_t received_offset; /**< the end of what has arrived, which the consumer may not have seen yet */
-    uint64_t spooled_bytes;   /**< of the RDB and the stream, which wait for the consumer */
+    uint64_t spooled_bytes;   /**< the bytes of the RDB and the stream that await the consumer */
     uint64_t full_syncs, partial_syncs;
     char master[BZT_ENDPOINT_NAME_SIZE]; /**< the current or last master */
     struct bzt_error error;              /**< why the link is not connected */
@@ -105,14 +105,14 @@ struct bzx_link_position bzx_link_position(struct bzx_link *link);
  */
 void bzx_link_acknowledge(struct bzx_link *link, uint64_t offset);
 
-/** Any thread may call it. */
+/** Returns the status of the link. Any thread may call this function. */
 struct bzx_link_status bzx_link_status(struct bzx_link *link);
 
 /**
  * Asks the master for its current offset over a second connection, and ignores SIGINT. Returns false with an
  * error if the master cannot be reached, if it is itself a replica that has lost its master, or if its offset
- * belongs to another history than the one that the consumer is reading (a full sync is pending). A later call
- * may succeed.
+ * belongs to a different replication stream from the consumer's (a full sync is pending). A later call may
+ * succeed.
  */
 bool bzx_link_master_offset(struct bzx_link *link, uint64_t *offset_out, struct bzt_error *error);
 

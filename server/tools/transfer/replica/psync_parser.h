@@ -22,7 +22,7 @@ enum {
 };
 
 enum bzx_psync_part {
-    BZX_PSYNC_MORE,      /**< the remaining bytes must be shown again, with more after them */
+    BZX_PSYNC_MORE,      /**< the remaining bytes must be passed again, with more after them */
     BZX_PSYNC_CONTINUE,  /**< the bytes are the new replication id, or empty */
     BZX_PSYNC_FULL,      /**< the bytes are the replication id, and `offset` is set */
     BZX_PSYNC_RDB,       /**< some bytes of the RDB */

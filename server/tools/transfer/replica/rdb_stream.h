@@ -18,7 +18,7 @@ struct bzx_rdb_stream {
     void *user;
     struct bzx_rdb_reader reader;
     struct bzx_byte_buffer window;
-    uint64_t window_offset; /**< of the window's first byte in the RDB */
+    uint64_t window_offset; /**< the offset of the window's first byte in the RDB */
     size_t parsed;          /**< the bytes of the window that belong to finished records */
     size_t wanted;          /**< the bytes that should be buffered before the next record is read */
     bool has_header, has_all;

@@ -74,7 +74,10 @@ static bool fail_refused(struct bzx_receiver *self, const char *answer) {
         self->status.master, answer, advice);
 }
 
-/* Ends the connection after an error reply, and the link too unless the error will pass. Returns false. */
+/*
+ * Handles an error reply, which ends the connection. Unless the error is temporary, it also ends the link.
+ * Always returns false.
+ */
 static bool take_refusal(struct bzx_receiver *self, const char *answer) {
     static const char *const passing[] = {"LOADING", "NOMASTERLINK", "MASTERDOWN", "BUSY", "TRYAGAIN"};
     (void)bzt_error_set(&self->error, "%.200s cannot be replicated now: %.200s", self->status.master, answer);
@@ -92,7 +95,7 @@ static bool take_refusal(struct bzx_receiver *self, const char *answer) {
 /*
  * Announces what this replica understands. Valkey sends an RDB with the expiries of hash fields only to a
  * replica of version 9, and Redis rejects that option. A user who may not send REPLCONF could not acknowledge
- * anything, so that error counts.
+ * anything, so an error reply to the first REPLCONF is treated as a refusal.
  */
 static bool configure(struct bzx_receiver *self) {
     if (!bzt_client_append_words(self->client, "REPLCONF", "capa", "eof", "capa", "psync2", NULL) ||
@@ -146,8 +149,8 @@ static bool begin_sync(struct bzx_receiver *self, bool is_full, struct bzs_slice
 }
 
 /*
- * After a diskless transfer the master holds back the stream until an ACK arrives. It ignores one that comes
- * before it has noticed the end of the transfer, so the first ACKs follow each other quickly.
+ * After a diskless transfer the master holds back the stream until an ACK arrives. It ignores an ACK that
+ * comes before it has noticed the end of the transfer, so the first ACKs follow each other quickly.
  */
 static bool end_rdb(struct bzx_receiver *self) {
     pthread_mutex_lock(&self->mutex);

@@ -34,7 +34,7 @@ void bzx_receiver_stop(struct bzx_receiver *receiver);
 /**
  * Sets the offset that the master is told. It is ignored if it belongs to an earlier stream.
  * @param full_syncs the number of full syncs that the consumer has seen, which identifies its stream
- * @param is_urgent the master has asked for it, so it is sent at once
+ * @param is_urgent the master has asked for the offset, so the ACK is sent at once
  */
 void bzx_receiver_acknowledge(struct bzx_receiver *receiver, uint64_t full_syncs, uint64_t offset,
                               bool is_urgent);

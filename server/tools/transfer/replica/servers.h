@@ -8,13 +8,16 @@
 #include "base/slice.h"
 #include "bzt_client.h"
 
-/** A host and a port. An empty port stands for the address that the user has given. */
+/** A host and a port. An empty port means the address that the user has given. */
 struct bzx_address {
     char host[256];
     char port[8];
 };
 
-/** Returns false if the port is not one, or the host is too long. An empty host is that of the user's URL. */
+/**
+ * Returns false if the port is invalid or the host is too long. An empty host means the host of the user's
+ * URL.
+ */
 bool bzx_address_set(struct bzx_address *address, struct bzs_slice host, struct bzs_slice port);
 
 /** A list of servers. It starts zeroed, and its owner frees `addresses`. */

@@ -146,7 +146,7 @@ static void take_from_ring(struct bzx_spool *spool, void *data_out, size_t size)
     spool->ring_begin = spool->ring_size > 0 ? (at + size) % spool->capacity : 0;
 }
 
-/* A file system that cannot release space only costs space, so errors are ignored. */
+/* Frees the disk space of the records that were read. Errors are ignored, because they only waste space. */
 static void release_space(struct bzx_spool *spool) {
     if (spool->file_begin == spool->file_end && ftruncate(spool->fd, 0) == 0) {
         spool->file_released = spool->file_begin = spool->file_end = 0;

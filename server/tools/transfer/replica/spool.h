@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief A queue of records from one thread to another, which never makes the writer wait.
+ * @brief A queue of records from one thread to another, which never makes the writer wait for room.
  *
  * The oldest records are in a ring buffer of fixed size. What does not fit goes to a temporary file without a
  * name, in TMPDIR or /var/tmp, whose space is released as it is read.

@@ -69,8 +69,9 @@ static struct bzt_client *visit_sentinel(struct bzx_topology *topology) {
 }
 
 /*
- * The login of the URL is that of the masters. A Sentinel may have the same one, one of its own, or none. Its
- * own login is tried first if there is one, and no login if that of the URL is refused.
+ * The URL holds the login for the masters. A Sentinel may need the same login, a different one, or none. The
+ * Sentinel login from the environment is tried first, if it is set, and then the login of the URL. If that is
+ * refused, a last attempt is made without a login.
  */
 static struct bzt_client *log_in(struct bzx_topology *topology, struct bzt_error *error) {
     struct bzt_endpoint *own = &topology->sentinel_login;
@@ -97,7 +98,10 @@ static bool has_fired(int interrupt_fd) {
     return interrupt_fd >= 0 && bzt_socket_wait(interrupt_fd, POLLIN, -1, 0) == BZT_WAIT_READY;
 }
 
-/* Asks one server after the other until one leads to the master. The error is that of the first. */
+/*
+ * Asks each known server for the master until a connection succeeds. If none does, the first error is
+ * reported.
+ */
 static struct bzt_client *find_master(const struct bzx_topology *topology, size_t shard, int interrupt_fd,
                                       bool *is_changed_out, struct bzt_error *error) {
     if (topology->kind == BZX_TOPOLOGY_SINGLE)

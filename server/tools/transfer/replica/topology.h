@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief Finds the masters behind one address: a single server, a Sentinel, or a node of a Redis Cluster.
+ * @brief Finds the masters of a source, given the address of a single server, a Sentinel or a node of a Redis
+ * Cluster.
  *
  * A shard is a master with its replicas. Only a cluster has more than one. A shard keeps its index when
- * another server becomes its master. A topology does not change after it was discovered, so any number of
- * threads may use it.
+ * another server becomes its master. After the discovery only atomic fields of a topology change, so any
+ * number of threads may use it.
  */
 #ifndef BLITZDB_TRANSFER_REPLICA_TOPOLOGY_H
 #define BLITZDB_TRANSFER_REPLICA_TOPOLOGY_H
@@ -18,15 +19,15 @@ enum bzx_topology_kind { BZX_TOPOLOGY_SINGLE, BZX_TOPOLOGY_SENTINEL, BZX_TOPOLOG
 
 struct bzx_topology;
 
-/** Tells the kind of a server from its reply to INFO. BlitzDB always counts as a single server. */
+/** Returns the kind of a server from its reply to INFO. BlitzDB always counts as a single server. */
 enum bzx_topology_kind bzx_topology_kind_of(const char *info);
 /** Returns true if a reply to INFO is that of a Redis replica which has no link to its master. */
 bool bzx_topology_is_cut_off(const char *info);
 
 /**
- * Asks the server at the endpoint what it is. Returns NULL with a failure, also for a cluster that has
- * uncovered slots or is migrating one. A Sentinel gets the login of the endpoint, unless the variables
- * BLITZDBCLI_FROM_SENTINEL_AUTH and BLITZDBCLI_FROM_SENTINEL_USER name another one.
+ * Discovers the topology, starting from the server at the endpoint. Returns NULL with a failure, also for a
+ * cluster that has uncovered slots or is migrating one. A Sentinel gets the login of the endpoint, unless the
+ * variables BLITZDBCLI_FROM_SENTINEL_AUTH and BLITZDBCLI_FROM_SENTINEL_USER name another one.
  * @param endpoint is prepared here (bzt_endpoint_prepare()), and must outlive the topology
  * @param master_name selects one of the masters that a Sentinel monitors; may be NULL if there is only one
  */

@@ -55,7 +55,10 @@ bool bzx_cluster_discover(struct bzx_topology *topology, struct bzt_client *clie
     return is_covered;
 }
 
-/* Only a node itself reports its migrations, and only it is certain about its slots. */
+/*
+ * Returns true if a master still has exactly the slots of its shard, and migrates none. `nodes` must be that
+ * master's own view, because other nodes do not report its migrations and may be out of date.
+ */
 static bool has_same_slots(const struct bzx_topology *topology, size_t shard,
                            const struct bzx_cluster_nodes *nodes) {
     for (unsigned slot = 0; slot < BZX_SLOT_COUNT; slot++)

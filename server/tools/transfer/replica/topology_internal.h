@@ -13,7 +13,7 @@
 struct bzx_shard {
     char name[BZT_ENDPOINT_NAME_SIZE];
     unsigned first_slot;
-    atomic_size_t informant; /**< the server that last led to the master, and is therefore asked first */
+    atomic_size_t informant; /**< the server that last named the master, and is therefore asked first */
     atomic_bool has_changed; /**< The slots of the shard have been seen migrating or moved. */
 };
 
@@ -23,7 +23,7 @@ struct bzx_topology {
     unsigned timeout_ms;
     struct bzt_endpoint login, sentinel_login; /**< both borrow their texts */
     struct bzx_servers servers;                /**< the Sentinels, or the nodes of the cluster */
-    char *master_name;                         /**< at the Sentinels */
+    char *master_name;                         /**< the master's name at the Sentinels */
     struct bzx_shard *shards;
     size_t count;
     uint16_t shard_of_slot[BZX_SLOT_COUNT];

@@ -20,7 +20,7 @@ struct topology_source {
     struct bzx_source *shards[];
 };
 
-/* Also keeps the connections to the other masters from being closed as idle. */
+/* Checks the other masters for writes. This also keeps their connections from being closed as idle. */
 static void watch_others(struct topology_source *self) {
     for (size_t shard = 0; shard < self->count; shard++)
         if (shard != self->current)
@@ -34,7 +34,9 @@ static bool is_repeated_library(struct topology_source *self, const struct bzx_e
            bzx_library_versions_add(&self->libraries, entry) == BZX_LIBRARY_REPEATED;
 }
 
-/* A migration shows up as a redirection, which would not tell the user what to do. */
+/*
+ * Replaces the failure if slots have moved, because the redirection error would not tell the user what to do.
+ */
 static enum bzx_step explain(const struct topology_source *self, struct bzx_failure *failure) {
     struct bzx_failure cause = {BZX_EXIT_OK, ""};
     if (!bzt_interrupted() && bzx_topology_check(self->topology, &cause) == BZX_TOPOLOGY_CHANGED)
@@ -68,7 +70,7 @@ static void position(const struct bzx_source *source, char text_out[BZX_POSITION
     const struct bzx_source *shard = self->shards[self->current];
     char inner[BZX_POSITION_SIZE];
     if (bzx_topology_has_changed(self->topology)) {
-        /* seek() starts again at this position, even if the slots have moved back by then. */
+        /* This position makes seek() start from the beginning, even if the slots have moved back by then. */
         (void)snprintf(text_out, BZX_POSITION_SIZE, "slots moved");
         return;
     }

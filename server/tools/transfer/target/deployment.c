@@ -112,7 +112,10 @@ static bool share_a_member(const struct bzt_group *one, const struct bzt_group *
     return false;
 }
 
-/* Returns the number of a leader's group, which is added if it is new, or BZX_GROUPS_MAX if none is left. */
+/*
+ * Returns the number of a leader's group, which is added if it is new, or BZX_GROUPS_MAX if there are too
+ * many groups.
+ */
 static unsigned number_of(struct bzx_deployment *deployment, const struct listing *listing,
                           const struct bzt_node *leader) {
     struct bzt_group members;

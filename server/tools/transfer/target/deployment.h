@@ -55,13 +55,13 @@ struct bzt_client *bzx_deployment_connect(struct bzx_deployment *deployment, uns
                                           struct bzx_failure *failure);
 
 /**
- * Returns the INFO of a member other than the leader that was reached last. It returns NULL if the member
- * does not answer, or if the group has no other member with this number, which is below ::BZT_MEMBERS_MAX.
+ * Returns the reply to INFO of the member with this number, which is below ::BZT_MEMBERS_MAX. Returns NULL if
+ * the group has no such member, if the member does not answer, or if it is the leader that was reached last.
  */
 struct bzt_reply *bzx_deployment_follower_info(const struct bzx_deployment *deployment, unsigned group,
                                                unsigned member);
 
-/** Reads the slot map again, and takes each group's own word for the slots that it owns. */
+/** Reads the slot map again, and trusts a group's own list of its slots over what other groups say. */
 bool bzx_deployment_refresh(struct bzx_deployment *deployment, struct bzx_failure *failure);
 
 /** Returns true for an error reply that a change of leader or a slot migration causes, such as MOVED. */

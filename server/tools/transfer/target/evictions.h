@@ -13,7 +13,7 @@
 /** The counters of a group at one time. */
 struct bzx_evictions {
     bool is_possible; /**< The leader has or had a memory limit and an eviction policy. */
-    bool is_likely;   /**< It also uses most of that limit. */
+    bool is_likely;   /**< The leader also uses more than half of that limit. */
     unsigned count;
     struct {
         char run_id[48];
@@ -25,7 +25,7 @@ struct bzx_evictions {
 void bzx_evictions_read(struct bzx_evictions *evictions_out, const struct bzx_deployment *deployment,
                         unsigned group, const char *leader_info, const struct bzx_evictions *earlier);
 
-/** Returns the keys that were evicted between two readings. Sets `is_complete_out` if no counter was lost. */
+/** Returns how many keys were evicted between two readings. Sets `is_complete_out` if no counter was lost. */
 uint64_t bzx_evictions_since(const struct bzx_evictions *earlier, const struct bzx_evictions *later,
                              bool *is_complete_out);
 

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The servers that hold the keys behind one address, whether that is Redis, Valkey or BlitzDB.
+ * @brief The servers that hold the keys of a Redis, Valkey or BlitzDB deployment, found from one address.
  *
  * They are the masters of a Redis Cluster, the master that a Sentinel names, the leaders of a BlitzDB
  * deployment, or a single server.
@@ -17,7 +17,9 @@ struct bzx_masters {
     struct bzx_deployment *deployment;
 };
 
-/** The endpoint must be prepared, and must outlive the masters. See bzx_topology_discover() for the name. */
+/**
+ * The endpoint must be prepared, and must outlive the masters. See bzx_topology_discover() for `master_name`.
+ */
 bool bzx_masters_open(struct bzx_masters *masters, struct bzt_endpoint *endpoint, const char *master_name,
                       struct bzx_failure *failure);
 void bzx_masters_close(struct bzx_masters *masters);

@@ -118,7 +118,10 @@ bool bzx_pipeline_append(struct bzx_pipeline *pipeline, const struct bzs_slice w
     return is_appended || bzx_fail_memory(pipeline->failure);
 }
 
-/* Notes that the command that was appended last awaits its reply, and keeps the pipeline moving. */
+/*
+ * Notes that the command that was appended last awaits its reply, then sends if enough is buffered, and reads
+ * replies if the window is full.
+ */
 static bool owe(struct bzx_pipeline *pipeline, struct bzx_owed owed) {
     struct bzt_error error;
     pipeline->owed[(pipeline->first + pipeline->count++) % BZX_WINDOW] = owed;

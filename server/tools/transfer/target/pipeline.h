@@ -2,8 +2,9 @@
  * @file
  * @brief The connection of a server sink, with the commands that await their replies.
  *
- * It counts each entry in the tally when its reply arrives, and knows how many puts are complete. The
- * functions return false or NULL after they have filled in `failure`.
+ * It counts each entry in the tally when its reply arrives, and knows how many puts are complete. A *put* is
+ * one call that gives the sink an entry, and may need several commands. The functions return false or NULL
+ * after they have filled in `failure`.
  */
 #ifndef BLITZDB_TRANSFER_PIPELINE_H
 #define BLITZDB_TRANSFER_PIPELINE_H
@@ -43,7 +44,7 @@ struct bzx_pipeline {
     const struct bzx_entry *entry; /**< the entry that all awaited replies belong to, or NULL */
     bool is_broken;                /**< nothing can be sent any more */
     bool may_retry;      /**< the failure came from the connection, a change of leader or a slot migration */
-    bool is_piece_late;  /**< a command without entries was refused for its expiry */
+    bool is_piece_late;  /**< the server refused the expiry in a command that sets only part of a key */
     uint64_t puts, done; /**< the puts that have begun, and how many of them are known to be complete */
     struct bzx_owed owed[BZX_WINDOW]; /**< a ring */
     size_t first, count, owed_bytes;
@@ -57,7 +58,9 @@ bool bzx_pipeline_send(struct bzx_pipeline *pipeline, struct bzx_owed owed, cons
 /** Reads replies until at most `left` are outstanding. */
 bool bzx_pipeline_await(struct bzx_pipeline *pipeline, size_t left);
 
-/** Appends a command whose reply the caller reads with bzx_pipeline_read(). No other may be outstanding. */
+/**
+ * Appends a command whose reply the caller reads with bzx_pipeline_read(). No other reply may be outstanding.
+ */
 bool bzx_pipeline_append(struct bzx_pipeline *pipeline, const struct bzs_slice words[], size_t count);
 
 /** Reads the next reply. It fails for an error after which the command may succeed on a new connection. */
@@ -69,7 +72,10 @@ bool bzx_pipeline_join_batch(struct bzx_pipeline *pipeline, const struct bzx_ent
 /** Sends the strings of the batch, whose reply completes the first `done` puts. */
 bool bzx_pipeline_send_batch(struct bzx_pipeline *pipeline, uint64_t done);
 
-/** Notes that the latest put is complete when all commands so far are. It may have sent none of its own. */
+/**
+ * Notes that the latest put is complete once all commands so far have been answered. The put itself may have
+ * sent no command.
+ */
 void bzx_pipeline_end_put(struct bzx_pipeline *pipeline);
 
 /** Reports an expiry that the server refused. Servers differ in the latest expiry that they accept. */

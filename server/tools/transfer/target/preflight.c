@@ -18,7 +18,10 @@ static bool read_entries(struct bzx_survey *survey, const struct bzx_options *op
     return bzx_survey_source(survey, source, choice_of(options), &progress, failure);
 }
 
-/* What the source leaves out is announced here, and is counted and named when it is read again. */
+/*
+ * Surveys a file, and warns of the data that cannot be imported. That data is counted and named later, when
+ * the file is read for the import.
+ */
 static bool survey_file(struct bzx_survey *survey, const struct bzx_options *options,
                         struct bzx_source *source, struct bzx_failure *failure) {
     struct bzx_tally *tally = source->tally;

@@ -22,7 +22,7 @@ struct backlog {
     uint64_t count;
 };
 
-/* The way to one group. */
+/* The connection to one group, and its unacknowledged entries. */
 struct route {
     struct bzx_sink *sink;  /* NULL: not connected */
     struct backlog backlog; /* the entries that the group has not acknowledged */
@@ -212,7 +212,7 @@ static bool put_large(struct routing_sink *self, const struct bzx_entry *entry, 
     return true;
 }
 
-/* Puts an entry that is no key into every group. It is counted once. */
+/* Puts an entry that is not a key, such as a library, into every group. The entry is counted once. */
 static bool put_everywhere(struct routing_sink *self, const struct bzx_entry *entry,
                            struct bzx_failure *failure) {
     struct bzx_tally *tally = self->sink.tally, others = {.is_silent = true};

@@ -31,7 +31,7 @@ static bool leader_open(struct leader *leader, struct bzx_deployment *deployment
         leader->reply = bzx_server_read(leader->client, "INFO", failure);
     if (leader->reply == NULL) {
         leader_close(leader);
-        return bzx_fail_memory(failure); /* unless another failure came first */
+        return bzx_fail_memory(failure); /* An earlier failure is kept. */
     }
     leader->info = bzt_type_has_text(leader->reply->type) ? leader->reply->text : "";
     return true;
@@ -114,7 +114,10 @@ static double megabytes(uint64_t bytes) {
     return (double)bytes / (1 << 20);
 }
 
-/* The last write may exceed the limit, and a key that is kept may be smaller than the one that is offered. */
+/*
+ * Fails only if the data certainly does not fit. It allows for the last write to exceed the limit, and for
+ * --skip-existing to keep keys that are smaller than those of the source.
+ */
 static bool check_room(const struct room *room, const struct leader *leader, const struct bzx_survey *survey,
                        enum bzx_put_mode mode, struct bzx_failure *failure) {
     const char *name = bzt_client_name(leader->client);

@@ -17,7 +17,7 @@
 struct bzx_target_baseline {
     char name[BZT_ENDPOINT_NAME_SIZE]; /**< the leader of group 0, for messages */
     uint64_t keys;                     /**< the keys of all groups */
-    char run_ids[BZX_GROUPS_MAX][64];  /**< the run of each leader, or "-" */
+    char run_ids[BZX_GROUPS_MAX][64];  /**< the run_id of each leader, or "-" */
     bool has_unfinished_import;        /**< A run of import --follow has not ended in some group. */
     bool has_partial_import;           /**< Some group has the mark of bzx_target_mark_partial(). */
     bool lacks_import_command;         /**< Some leader is not BlitzDB 0.1.2 or later. */
@@ -47,8 +47,8 @@ void bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx
                              bool is_partial);
 
 /**
- * Warns if the target has evicted keys since the baseline. If it was empty then, they are keys of this run
- * and are counted as left out. `advice` says how to repeat the run.
+ * Warns if the target has evicted keys since the baseline. If the target was empty at the baseline, those
+ * keys came from this run and are counted as left out. `advice` says how to repeat the run.
  */
 void bzx_target_report_evictions(struct bzx_deployment *deployment,
                                  const struct bzx_target_baseline *baseline, const char *advice,

@@ -14,7 +14,7 @@ struct directory_side {
     unsigned keyspace, end;               /* the keyspace that is being scanned, and the one after the last */
     blitzdb_iterator *iterator;           /* NULL between two keyspaces */
     struct bzx_side_key keys[BATCH_KEYS]; /* the latest result of the scan */
-    struct bzx_byte_buffer names;         /* of these keys */
+    struct bzx_byte_buffer names;         /* the names of these keys */
     struct bzx_packing scratch;
 };
 

@@ -19,7 +19,7 @@ enum bzx_aspect {
     BZX_ASPECT_GROUPS,
     BZX_ASPECT_PENDING,
     BZX_ASPECT_DELIVERIES,
-    BZX_ASPECT_COUNTERS, /**< 0 if the server is too old to have them */
+    BZX_ASPECT_COUNTERS, /**< a stream's counters, or 0 if the server is too old to have them */
     BZX_ASPECTS
 };
 

@@ -10,7 +10,7 @@
 /* One name of a library, and where it was found. */
 struct library {
     struct library *next;
-    uint64_t hash; /* of the code in the source */
+    uint64_t hash; /* the hash of the code in the source */
     bool is_in_source, has_other_code;
     size_t targets; /* the masters of the target that have it */
     char name[];

@@ -37,10 +37,10 @@ struct server_side {
     char run_id[BZX_RUN_ID_SIZE];
     struct bzx_packing scratch;
 
-    size_t master; /* the one that is being scanned */
+    size_t master; /* the master that is being scanned */
     bool has_keyspaces;
-    struct bzx_server_keyspaces keyspaces; /* of that master */
-    unsigned index;                        /* of the current keyspace in the list */
+    struct bzx_server_keyspaces keyspaces; /* the keyspaces of that master */
+    unsigned index;                        /* the index of the current keyspace in that list */
     char cursor[BZS_DECIMAL_SIZE];
     struct bzt_reply *batch; /* the reply to SCAN */
     struct bzx_side_key *keys;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief One of the two sides that --verify compares: the masters behind an address, or a directory.
+ * @brief One of the two sides that --verify compares: the masters of a deployment, or a directory.
  *
  * A side only reads. The keys of one call are in the same keyspace, and a keyspace that the side lacks is
  * empty.
@@ -29,7 +29,7 @@ struct bzx_side {
     /** Makes the fingerprints of keys. */
     bool (*read)(struct bzx_side *side, struct bzx_side_key keys[], size_t count,
                  struct bzx_fingerprint prints_out[], struct bzx_failure *failure);
-    /** Is like `read`, but only makes the type nonzero for each key that exists. */
+    /** Works like `read`, but only sets the type, which is nonzero for each key that exists. */
     bool (*probe)(struct bzx_side *side, struct bzx_side_key keys[], size_t count,
                   struct bzx_fingerprint prints_out[], struct bzx_failure *failure);
     /** Lists the libraries of one master. Returns ::BZX_STEP_END if the user may not read them. */
@@ -38,10 +38,10 @@ struct bzx_side {
     void (*close)(struct bzx_side *side);
     size_t masters;
     uint64_t total;     /**< the number of keys at the start */
-    const char *run_id; /**< of the first master; NULL if there is none or it does not tell */
+    const char *run_id; /**< the first master's run_id, or NULL if that is unknown */
 };
 
-/** Opens the masters as a side, which closes them, also if it cannot be created. */
+/** Opens the masters as a side. It takes ownership of the masters, and closes them even if it fails. */
 struct bzx_side *bzx_server_side_open(struct bzx_masters masters, struct bzx_choice choice,
                                       struct bzx_failure *failure);
 

@@ -16,7 +16,7 @@
 enum {
     BATCH_KEYS = 1024,
     SUSPECTS_MAX = 1 << 16,
-    SUSPECT_BYTES_MAX = 16 << 20, /* of their names */
+    SUSPECT_BYTES_MAX = 16 << 20, /* the total size of their names */
     PAUSE_MS = 250,               /* before each round */
     STEADY_ROUNDS = 4, /* a difference is reported once neither side has changed for this many rounds */
     ROUNDS_MAX = 12,
