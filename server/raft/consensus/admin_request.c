@@ -63,7 +63,7 @@ static void add_member(struct bzs_member *member, bool is_heartbeat) {
 static void remove_member(struct bzs_member *member) {
     const struct raft_server *server = bzs_membership_find(member, member->request.address);
     bool may_change = bzs_membership_may_change(member);
-    if (may_change && member->request.has_acted)
+    if (may_change && member->request.has_started)
         complete_request(member, NULL);
     else if (may_change && server == NULL)
         complete_request(member, "no member has this address");
@@ -72,7 +72,7 @@ static void remove_member(struct bzs_member *member) {
     else if (has_timed_out(member))
         complete_request(member, "too few of the other members answer");
     else if (may_change)
-        member->request.has_acted = bzs_membership_remove(member, server->id);
+        member->request.has_started = bzs_membership_remove(member, server->id);
 }
 
 /**
@@ -109,7 +109,7 @@ static void transfer_to(struct bzs_member *member, uint64_t target) {
                bzs_member_match_index(member, target) == last &&
                blitzdb_log_position(member->setup.db) == member->fsm.proposed) {
         bzs_fsm_step_down(member);
-        member->request.has_acted = true;
+        member->request.has_started = true;
         member->request.since_ms = member->transfer_ms = member->now_ms;
         (void)bzs_raft_step(member, &(struct raft_event){.type = RAFT_TRANSFER, .transfer = {target}}, NULL);
     }
@@ -162,7 +162,7 @@ void bzs_admin_request_advance(struct bzs_member *member, bool is_heartbeat) {
     enum bzs_admin_op op = member->request.op;
     if (op == BZS_ADMIN_NONE)
         return;
-    if (op == BZS_ADMIN_TRANSFER && member->request.has_acted && !member->has_failed)
+    if (op == BZS_ADMIN_TRANSFER && member->request.has_started && !member->has_failed)
         await_new_leader(member);
     else if (!bzs_member_leads(member))
         complete_request(member, "this member does not lead; ask the leader how things stand");

@@ -19,7 +19,7 @@ void bzs_applied_receive_commit(struct bzs_member *member, const struct bzs_raft
     member->fsm.next_apply_ms = 0;
 }
 
-void bzs_applied_hear_follower(struct bzs_member *member, const struct bzs_raft_message *message) {
+void bzs_applied_receive_position(struct bzs_member *member, const struct bzs_raft_message *message) {
     struct bzs_peer_state *follower = bzs_member_peer(member, message->from);
     if (message->position > follower->applied)
         follower->applied = message->position;

@@ -19,7 +19,7 @@ uint64_t bzs_applied_position(const struct bzs_member *member);
 /** On a follower: handles ::BZS_RAFT_COMMITTED. */
 void bzs_applied_receive_commit(struct bzs_member *member, const struct bzs_raft_message *message);
 /** On the leader: notes the position in ::BZS_RAFT_APPLIED or in an AppendEntries result. */
-void bzs_applied_hear_follower(struct bzs_member *member, const struct bzs_raft_message *message);
+void bzs_applied_receive_position(struct bzs_member *member, const struct bzs_raft_message *message);
 /**
  * On the leader: returns the position up to which WAIT may count a follower. This is the position that the
  * follower has both synced and applied. Version 0.1.1 does not report what it has applied, so for such a

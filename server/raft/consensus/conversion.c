@@ -14,7 +14,7 @@
 /* The snapshot replaces two imaginary log entries of the first term: the configuration, and then the data. */
 enum { FIRST_TERM = 1, CONFIGURATION_INDEX = 1, SNAPSHOT_INDEX = 2 };
 
-static const char DOING[] = "converting the single server's database";
+static const char ERROR_CONTEXT[] = "converting the single server's database";
 
 /**
  * A conversion that is not committed yet. The fields from `metadata` on are the inputs and results of writing
@@ -132,12 +132,12 @@ static bool finish(struct bzs_member *member) {
         failure = adopt_snapshot(member);
     if (failure == ENOENT)
         return bzs_member_fail(
-            member, DOING,
+            member, ERROR_CONTEXT,
             "its Raft snapshot is missing. Restore a backup, or rename " BZS_RETIRED_MANIFEST_NAME
             " to MANIFEST and start again");
     if (failure == 0)
         failure = bzs_single_files_remove(setup->env, setup->single_dir);
-    return bzs_member_check(member, DOING, failure);
+    return bzs_member_check(member, ERROR_CONTEXT, failure);
 }
 
 /**
@@ -149,10 +149,10 @@ static bool resume(struct bzs_member *member) {
     int failure = bzs_raft_snapshot_inspect_converted(&snapshot, member->setup.env, member->setup.dir);
     bzs_raft_snapshot_close(&snapshot);
     if (failure == EBADMSG)
-        return bzs_member_fail(member, DOING,
+        return bzs_member_fail(member, ERROR_CONTEXT,
                                "its Raft snapshot is damaged. Remove the folder '" BZS_GROUP_FOLDER
                                "', rename " BZS_RETIRED_MANIFEST_NAME " to MANIFEST and start again");
-    return bzs_member_check(member, DOING, failure) && finish(member);
+    return bzs_member_check(member, ERROR_CONTEXT, failure) && finish(member);
 }
 
 /* ---- Opening and closing ---- */
@@ -161,7 +161,7 @@ static bool begin(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
     struct bzs_conversion *conversion = setup->env->alloc(setup->env->user, sizeof(*conversion));
     if (conversion == NULL)
-        return bzs_member_check(member, DOING, ENOMEM);
+        return bzs_member_check(member, ERROR_CONTEXT, ENOMEM);
     *conversion = (struct bzs_conversion){0};
     int failure = bzs_single_files_lock(setup->env, setup->single_dir, &conversion->lock);
     if (failure == 0) {
@@ -170,8 +170,9 @@ static bool begin(struct bzs_member *member) {
     }
     setup->env->free(setup->env->user, conversion);
     if (failure == EWOULDBLOCK)
-        return bzs_member_fail(member, DOING, "it is open in another process; stop that process first");
-    return bzs_member_check(member, DOING, failure);
+        return bzs_member_fail(member, ERROR_CONTEXT,
+                               "it is open in another process; stop that process first");
+    return bzs_member_check(member, ERROR_CONTEXT, failure);
 }
 
 bool bzs_conversion_open(struct bzs_member *member) {
@@ -218,7 +219,7 @@ static void begin_writing(struct bzs_member *member) {
     struct raft_server itself = {bzs_raft_log_hard_state(member->log).id, address, RAFT_VOTER};
     struct raft_buffer bytes;
     if (!bzs_member_check(
-            member, DOING,
+            member, ERROR_CONTEXT,
             raft_configuration_encode(&(struct raft_configuration){&itself, 1}, &bytes) == 0 ? 0 : ENOMEM))
         return;
     *metadata = (struct bzs_raft_snapshot_metadata){.index = SNAPSHOT_INDEX,
@@ -227,7 +228,7 @@ static void begin_writing(struct bzs_member *member) {
                                                     .configuration_size = (uint32_t)bytes.len};
     memcpy(metadata->members, bytes.base, bytes.len);
     raft_free(bytes.base);
-    bzs_member_say(member, false, "%s in %s", DOING, member->setup.single_dir);
+    bzs_member_say(member, false, "%s in %s", ERROR_CONTEXT, member->setup.single_dir);
     member->conversion->has_begun = true;
     bzs_member_begin_work(member, BZS_WORK_SNAPSHOT);
 }
@@ -242,20 +243,21 @@ static void fail_unchanged(struct bzs_member *member, const char *why) {
 static void commit(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
     if (member->conversion->needs_format_7)
-        bzs_raft_log_raise(member->log);
-    if (!bzs_member_check(member, DOING, bzs_raft_log_flush(member->log)))
+        bzs_raft_log_upgrade_format(member->log);
+    if (!bzs_member_check(member, ERROR_CONTEXT, bzs_raft_log_flush(member->log)))
         return;
     member->conversion->is_committing = true;
-    if (!bzs_member_check(member, DOING, bzs_single_files_retire(setup->env, setup->single_dir)) ||
+    if (!bzs_member_check(member, ERROR_CONTEXT, bzs_single_files_retire(setup->env, setup->single_dir)) ||
         !finish(member) ||
-        !bzs_member_check(member, DOING, bzs_raft_snapshot_open(&member->snapshot, setup->env, setup->dir)))
+        !bzs_member_check(member, ERROR_CONTEXT,
+                          bzs_raft_snapshot_open(&member->snapshot, setup->env, setup->dir)))
         return;
     bzs_conversion_close(member);
     bzs_member_say(member, false, "the single server's database is now the data of a new group");
     member->missing_founders = (1U << setup->contact_count) - 1;
     bzs_raft_log_reset(member->log, SNAPSHOT_INDEX + 1);
     bzs_fsm_reload(member);
-    if (bzs_member_check(member, DOING, bzs_raft_log_flush(member->log)))
+    if (bzs_member_check(member, ERROR_CONTEXT, bzs_raft_log_flush(member->log)))
         (void)bzs_raft_start(member);
 }
 

@@ -32,7 +32,7 @@ static void begin_role_epoch(struct bzs_member *member, enum bzs_role role) {
     pthread_mutex_lock(&raft_status->mutex);
     raft_status->role = BZS_ROLE_NONE;
     raft_status->fresh_until_ms = 0;
-    raft_status->filled = NULL;
+    raft_status->follower_db = NULL;
     raft_status->role_epoch++;
     if (role == BZS_ROLE_LEADER) {
         raft_status->leader_epoch = raft_status->role_epoch;

@@ -55,7 +55,7 @@ struct bzs_member_host {
      */
     void (*begin_work)(void *user, enum bzs_work kind);
     /** Returns true to delay the next proposal; the host then ticks again soon. May be NULL. */
-    bool (*lingers)(void *user);
+    bool (*delays_proposal)(void *user);
     /** Returns true if many clients wait for the latest proposal; see persist.h. May be NULL. */
     bool (*has_many_writers)(void *user);
     /** Reports the end of an admin request. `failure` is a constant string, or NULL on success. */

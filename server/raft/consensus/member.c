@@ -223,10 +223,10 @@ bool bzs_member_may_propose(const struct bzs_member *member) {
     return bzs_propose_is_possible(member);
 }
 
-static bool lingers(const struct bzs_member *member) {
+static bool delays_proposal(const struct bzs_member *member) {
     const struct bzs_member_host *host = member->setup.host;
-    return host->lingers != NULL && !member->fsm.has_proposal && bzs_member_may_propose(member) &&
-           host->lingers(member->setup.user);
+    return host->delays_proposal != NULL && !member->fsm.has_proposal && bzs_member_may_propose(member) &&
+           host->delays_proposal(member->setup.user);
 }
 
 /**
@@ -244,7 +244,7 @@ static void lead(struct bzs_member *member) {
                bzs_membership_is_bootstrapped(member)) {
         bzs_fsm_lead(member);
     }
-    bool is_early = lingers(member);
+    bool is_early = delays_proposal(member);
     /*
      * The status is updated before proposing, so that the workers can send the replies of committed writes
      * while this thread sends the next entry.

@@ -137,7 +137,8 @@ void bzs_member_send(struct bzs_member *member, const char *address, struct bzs_
     struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
     message.group_id = hard_state.group_id;
     message.from = hard_state.id;
-    message.flags |= BZS_RAFT_UPGRADED | (bzs_raft_log_is_raised(member->log) ? BZS_RAFT_RAISED : 0);
+    message.flags |=
+        BZS_RAFT_UPGRADED | (bzs_raft_log_is_format_upgraded(member->log) ? BZS_RAFT_FORMAT_UPGRADED : 0);
     message.term = hard_state.term;
     message.timestamp_ms = member->origin_ms + (uint64_t)member->now_ms;
     message.address = member->setup.address;

@@ -159,7 +159,7 @@ struct bzs_disk_timing {
     uint64_t timed_index;                /**< The entry whose commit is being timed, or 0. */
     int64_t appended_ms;                 /**< When that entry was appended. */
     int64_t late_ms;                     /**< The total duration of the consecutive late flushes. */
-    int64_t next_hand_over_ms;
+    int64_t next_transfer_ms;
 };
 
 /** A vote or a request for one, which waits until the hard state is synced. */
@@ -177,7 +177,7 @@ struct bzs_admin_request {
     char address[BZS_MEMBER_ADDRESS_SIZE];
     int64_t since_ms;  /**< When the current stage began. */
     int64_t paused_ms; /**< When commands were paused for a leadership transfer. */
-    bool has_acted;    /**< The change has been started, and only its result is awaited. */
+    bool has_started;  /**< The change has been started, and only its result is awaited. */
     bool is_own;       /**< The member has made the request itself, so the host is not told the result. */
 };
 

@@ -42,16 +42,16 @@ static void report_missing(struct bzs_member *member, const char *address) {
 static bool are_other_founders_empty(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
     unsigned own = contact_at(setup, setup->address);
-    const struct bzs_raft_message question = {.kind = BZS_RAFT_CONVERTING,
-                                              .group_id = bzs_member_id(member),
-                                              .from = bzs_member_id(member),
-                                              .address = setup->address};
+    const struct bzs_raft_message request = {.kind = BZS_RAFT_CONVERTING,
+                                             .group_id = bzs_member_id(member),
+                                             .from = bzs_member_id(member),
+                                             .address = setup->address};
     bool are_empty =
         setup->contact_count > 1 || !bzs_member_is_within(member, member->opened_ms, LISTEN_HEARTBEATS);
     for (unsigned i = 0; i < setup->contact_count; i++) {
         if (i == own)
             continue;
-        bzs_member_forward(member, setup->contacts[i], &question);
+        bzs_member_forward(member, setup->contacts[i], &request);
         if (member->empty_ms[i] == 0 ||
             !bzs_member_is_within(member, member->empty_ms[i], BZS_ELECTION_HEARTBEATS)) {
             are_empty = false;
@@ -75,9 +75,9 @@ static void receive_while_converting(struct bzs_member *member, const struct bzs
  * Tells a founder that is converting a database that this member is empty. It also clears any earlier record
  * that the founder is empty, so that this member does not bootstrap a group.
  */
-static void answer_converting(struct bzs_member *member, const struct bzs_raft_message *question) {
-    member->empty_contacts &= ~(1U << contact_at(&member->setup, question->address));
-    bzs_member_send(member, question->address, (struct bzs_raft_message){.kind = BZS_RAFT_JOIN});
+static void answer_converting(struct bzs_member *member, const struct bzs_raft_message *request) {
+    member->empty_contacts &= ~(1U << contact_at(&member->setup, request->address));
+    bzs_member_send(member, request->address, (struct bzs_raft_message){.kind = BZS_RAFT_JOIN});
 }
 
 static void join_or_bootstrap(struct bzs_member *member) {

@@ -16,7 +16,7 @@ static union unit {
 } reserve[RESERVE_UNITS];
 static _Atomic size_t used_units;
 
-static bool is_of_reserve(const void *memory) {
+static bool is_in_reserve(const void *memory) {
     return (uintptr_t)memory - (uintptr_t)reserve < sizeof(reserve);
 }
 
@@ -36,7 +36,7 @@ static void *heap_malloc(void *data, size_t size) {
 
 static void heap_free(void *data, void *memory) {
     (void)data;
-    if (!is_of_reserve(memory))
+    if (!is_in_reserve(memory))
         free(memory);
 }
 
@@ -48,7 +48,7 @@ static void *heap_realloc(void *data, void *memory, size_t size) {
     void *moved = heap_malloc(data, size);
     if (memory == NULL)
         return moved;
-    size_t old_size = is_of_reserve(memory) ? ((union unit *)memory)[-1].size : malloc_usable_size(memory);
+    size_t old_size = is_in_reserve(memory) ? ((union unit *)memory)[-1].size : malloc_usable_size(memory);
     memcpy(moved, memory, old_size < size ? old_size : size);
     heap_free(data, memory);
     return moved;

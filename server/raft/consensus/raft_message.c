@@ -95,17 +95,17 @@ static bool is_valid(const struct bzs_raft_message *message) {
            (!has_members || bzs_configuration_is_valid(message->body));
 }
 
-bool bzs_raft_message_decode(struct bzs_slice bytes, struct bzs_raft_message *letter_out) {
+bool bzs_raft_message_decode(struct bzs_slice bytes, struct bzs_raft_message *message_out) {
     const uint8_t *header = (const uint8_t *)bytes.data;
     struct bzs_slice body = bytes;
     if (bytes.size < ADDRESS_AT || header[0] != VERSION || !skip_address(&body, ADDRESS_AT))
         return false;
-    *letter_out = (struct bzs_raft_message){.kind = header[1],
-                                            .flags = header[2],
-                                            .entry_kind = header[3],
-                                            .address = bytes.data + ADDRESS_AT,
-                                            .body = body};
+    *message_out = (struct bzs_raft_message){.kind = header[1],
+                                             .flags = header[2],
+                                             .entry_kind = header[3],
+                                             .address = bytes.data + ADDRESS_AT,
+                                             .body = body};
     for (size_t i = 0; i < NUMBERS; i++)
-        copy_number((char *)letter_out + numbers[i], bytes.data + NUMBERS_AT + 8 * i);
-    return is_valid(letter_out);
+        copy_number((char *)message_out + numbers[i], bytes.data + NUMBERS_AT + 8 * i);
+    return is_valid(message_out);
 }

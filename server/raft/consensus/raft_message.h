@@ -57,13 +57,13 @@ enum bzs_raft_message_kind {
 
 /** The flags of a message. */
 enum {
-    BZS_RAFT_PRE_VOTE = 1,   /**< The request or result belongs to a pre-vote, which changes no term. */
-    BZS_RAFT_TRANSFER = 2,   /**< The election is part of a leadership transfer. */
-    BZS_RAFT_GRANTED = 4,    /**< The vote is granted. */
-    BZS_RAFT_READY = 8,      /**< The sender's data is up to date. */
-    BZS_RAFT_FORWARDED = 16, /**< A follower has forwarded this join request. */
-    BZS_RAFT_UPGRADED = 32,  /**< The sender can apply format 7 of the database log; see upgrade.h. */
-    BZS_RAFT_RAISED = 64,    /**< The sender's files may hold changes in format 7; see upgrade.h. */
+    BZS_RAFT_PRE_VOTE = 1,         /**< The request or result belongs to a pre-vote, which changes no term. */
+    BZS_RAFT_TRANSFER = 2,         /**< The election is part of a leadership transfer. */
+    BZS_RAFT_GRANTED = 4,          /**< The vote is granted. */
+    BZS_RAFT_READY = 8,            /**< The sender's data is up to date. */
+    BZS_RAFT_FORWARDED = 16,       /**< A follower has forwarded this join request. */
+    BZS_RAFT_UPGRADED = 32,        /**< The sender can apply format 7 of the database log; see upgrade.h. */
+    BZS_RAFT_FORMAT_UPGRADED = 64, /**< The sender's files may hold changes in format 7; see upgrade.h. */
 };
 
 /** A decoded message. Fields that its kind does not use are 0. */
@@ -98,7 +98,7 @@ struct bzs_raft_message {
 char *bzs_raft_message_encode_header(const struct bzs_raft_message *message, char *body);
 
 /** Decodes a message, which then points into `bytes`. Returns false if the message is malformed. */
-bool bzs_raft_message_decode(struct bzs_slice bytes, struct bzs_raft_message *letter_out);
+bool bzs_raft_message_decode(struct bzs_slice bytes, struct bzs_raft_message *message_out);
 
 /**
  * Returns true if libraft can safely decode these bytes as a configuration. Its own decoder does not check

@@ -109,7 +109,7 @@ static void receive_removal(struct bzs_member *member, const struct bzs_raft_mes
 
 static void receive_from_leader(struct bzs_member *member, const struct bzs_raft_message *message) {
     struct raft_timeout_now timeout_now = {0, message->term, message->index, message->index_term};
-    bzs_upgrade_hear_leader(member, message);
+    bzs_upgrade_receive_from_leader(member, message);
     if (!bzs_member_is_healthy(member))
         return;
     if (message->kind == BZS_RAFT_APPEND_ENTRIES)
@@ -151,8 +151,8 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
         return;
     }
     note_heard(member, follower, message);
-    bzs_upgrade_hear_follower(member, message);
-    bzs_applied_hear_follower(member, message);
+    bzs_upgrade_receive_from_follower(member, message);
+    bzs_applied_receive_position(member, message);
     follower->is_ready = (message->flags & BZS_RAFT_READY) != 0;
     if (echo_ms != 0 && promised_ms > follower->promised_ms)
         follower->promised_ms = promised_ms;
@@ -224,7 +224,7 @@ static void receive_in_term(struct bzs_member *member, const struct bzs_raft_mes
     else if (message->kind == BZS_RAFT_APPEND_ENTRIES_RESULT)
         receive_append_entries_result(member, message);
     else if (message->kind == BZS_RAFT_APPLIED)
-        bzs_applied_hear_follower(member, message);
+        bzs_applied_receive_position(member, message);
     else if (message->kind == BZS_RAFT_FETCH_CHUNK)
         bzs_pending_snapshot_send_chunk(member, message);
 }

@@ -107,7 +107,7 @@ struct bzs_raft_status {
     /** When the leader's lease ends, or the follower's lag reaches its limit. */
     _Atomic int64_t fresh_until_ms;
     /** A follower's database once changes have been applied to it, or else NULL. */
-    _Atomic(blitzdb *) filled;
+    _Atomic(blitzdb *) follower_db;
     /** The highest position that WAIT has waited for. It is changed only under the mutex. */
     _Atomic uint64_t awaited_position;
     /** The member has been elected, and the group accepts no writes until it has applied its whole log. */
@@ -154,8 +154,8 @@ static inline bool bzs_raft_status_is_fresh(const struct bzs_raft_status *raft_s
      * A follower's database that runs out of memory empties itself before the role epoch ends. Its position
      * is then 0, so that is checked too.
      */
-    blitzdb *filled = raft_status->filled;
-    return (filled == NULL || blitzdb_changes_position(filled) != 0) &&
+    blitzdb *follower_db = raft_status->follower_db;
+    return (follower_db == NULL || blitzdb_changes_position(follower_db) != 0) &&
            now_ms < raft_status->fresh_until_ms && role_epoch == raft_status->role_epoch;
 }
 

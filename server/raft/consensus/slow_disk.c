@@ -11,7 +11,7 @@ enum {
      * these durations.
      */
     REPORT_HEARTBEATS = 2 * BZS_ELECTION_HEARTBEATS,
-    HAND_OVER_HEARTBEATS = 6 * BZS_ELECTION_HEARTBEATS,
+    TRANSFER_HEARTBEATS = 6 * BZS_ELECTION_HEARTBEATS,
     /* If a single flush takes this long, the leader steps down even if it cannot transfer leadership. */
     HUNG_HEARTBEATS = 12 * BZS_ELECTION_HEARTBEATS,
 };
@@ -76,12 +76,12 @@ static void report(struct bzs_member *member) {
     member->view.is_disk_slow = true;
 }
 
-static void hand_over(struct bzs_member *member) {
+static void transfer_leadership(struct bzs_member *member) {
     if (member->request.op != BZS_ADMIN_NONE || !bzs_member_leads(member) ||
-        member->now_ms < member->disk.next_hand_over_ms)
+        member->now_ms < member->disk.next_transfer_ms)
         return;
     bzs_member_say(member, true, "handing over the leadership, because the disk stays slow");
-    member->disk.next_hand_over_ms = member->now_ms + HAND_OVER_HEARTBEATS * bzs_member_heartbeat_ms(member);
+    member->disk.next_transfer_ms = member->now_ms + TRANSFER_HEARTBEATS * bzs_member_heartbeat_ms(member);
     member->request =
         (struct bzs_admin_request){.op = BZS_ADMIN_TRANSFER, .since_ms = member->now_ms, .is_own = true};
 }
@@ -90,7 +90,7 @@ static void hand_over(struct bzs_member *member) {
  * Steps down without a successor. A leadership transfer needs a follower with all changes, but the leader
  * stops replicating when it has too many unsynced entries or an unsynced configuration.
  */
-static void abandon(struct bzs_member *member) {
+static void step_down(struct bzs_member *member) {
     report(member);
     bzs_member_say(member, true, "stepping down, because the disk hangs");
     bzs_raft_enter_term(member, raft_current_term(&member->raft) + 1);
@@ -107,10 +107,10 @@ void bzs_slow_disk_advance(struct bzs_member *member) {
     int64_t late_since_ms = is_late(member) ? disk->began_ms - disk->late_ms : member->now_ms;
     if (!bzs_member_is_within(member, late_since_ms, REPORT_HEARTBEATS))
         report(member);
-    if (!bzs_member_is_within(member, late_since_ms, HAND_OVER_HEARTBEATS))
-        hand_over(member);
+    if (!bzs_member_is_within(member, late_since_ms, TRANSFER_HEARTBEATS))
+        transfer_leadership(member);
     if (!bzs_member_is_within(member, disk->began_ms, HUNG_HEARTBEATS) && bzs_member_is_elected(member) &&
         member->request.op != BZS_ADMIN_TRANSFER && bzs_raft_log_unsynced_bytes(member->log) > 0 &&
         bzs_replicate_have_followers_quorum(member, bzs_replicate_last_sendable(member)))
-        abandon(member);
+        step_down(member);
 }

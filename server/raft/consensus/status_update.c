@@ -163,7 +163,7 @@ void bzs_status_update(struct bzs_member *member) {
     }
     memcpy(&raft_status->view, view,
            offsetof(struct bzs_group_view, peers) + view->count * sizeof(view->peers[0]));
-    raft_status->filled =
+    raft_status->follower_db =
         raft_status->role == BZS_ROLE_FOLLOWER && view->applied != 0 ? member->setup.db : NULL;
     raft_status->fresh_until_ms = until_ms;
     raft_status->is_taking_over = bzs_member_is_elected(member) && !bzs_member_leads(member);

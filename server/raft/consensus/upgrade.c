@@ -11,10 +11,10 @@ static bool is_upgraded(const struct bzs_raft_message *message) {
     return (message->flags & BZS_RAFT_UPGRADED) != 0;
 }
 
-static void raise_directory(struct bzs_member *member) {
-    if (bzs_raft_log_is_raised(member->log))
+static void upgrade_directory(struct bzs_member *member) {
+    if (bzs_raft_log_is_format_upgraded(member->log))
         return;
-    bzs_raft_log_raise(member->log);
+    bzs_raft_log_upgrade_format(member->log);
     /*
      * No sync is needed here, because a flush writes the hard state, which holds this mark, before any
      * entries.
@@ -24,14 +24,14 @@ static void raise_directory(struct bzs_member *member) {
 }
 
 /**
- * Returns false if this follower prevents the use of format 7. Once the group is raised, only a running 0.1.1
+ * Returns false if this follower prevents the use of format 7. After the format upgrade, only a running 0.1.1
  * member prevents it. A read replica need not have replied, because only version 0.1.2 and later can join in
  * that role.
  */
 static bool can_apply(struct bzs_member *member, const struct raft_server *server) {
     const struct bzs_peer_state *follower = bzs_member_peer(member, server->id);
     const bool is_running = bzs_member_is_within(member, follower->heard_ms, SILENT_HEARTBEATS);
-    if (bzs_raft_log_is_raised(member->log))
+    if (bzs_raft_log_is_format_upgraded(member->log))
         return follower->version != BZS_PEER_OLD || !is_running;
     if (bzs_is_read_replica(server))
         return follower->version != BZS_PEER_OLD;
@@ -42,7 +42,7 @@ void bzs_upgrade_choose_format(struct bzs_member *member) {
     const struct raft_configuration *members = bzs_member_configuration(member);
     /* A member whose removal is not committed may return to the configuration. */
     bool allows = bzs_libraft_uncommitted_configuration_index(&member->raft) == 0 ||
-                  bzs_raft_log_is_raised(member->log);
+                  bzs_raft_log_is_format_upgraded(member->log);
     for (unsigned i = 0; i < members->n && allows; i++)
         allows = members->servers[i].id == bzs_member_id(member) || can_apply(member, &members->servers[i]);
     member->wants_partial_writes = allows && member->now_ms >= member->old_format_until_ms;
@@ -50,7 +50,7 @@ void bzs_upgrade_choose_format(struct bzs_member *member) {
 
 void bzs_upgrade_note_writes(struct bzs_member *member) {
     if (blitzdb_format_used(member->setup.db) >= BLITZDB_FORMAT_PARTIAL_WRITES)
-        raise_directory(member);
+        upgrade_directory(member);
 }
 
 static void warn_of_version(struct bzs_member *member, const char *address) {
@@ -64,7 +64,7 @@ static void warn_of_version(struct bzs_member *member, const char *address) {
 bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_raft_message *join) {
     if (is_upgraded(join))
         return true;
-    if (!bzs_raft_log_is_raised(member->log)) {
+    if (!bzs_raft_log_is_format_upgraded(member->log)) {
         /*
          * Format 7 is forbidden first, so that no write can use it after the check. If the database has not
          * applied that yet, the request is refused for now, and the sender repeats it.
@@ -75,19 +75,19 @@ bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_raft_message 
             return false;
         bzs_upgrade_note_writes(member);
     }
-    if (!bzs_raft_log_is_raised(member->log))
+    if (!bzs_raft_log_is_format_upgraded(member->log))
         return true;
     warn_of_version(member, join->address);
     return false;
 }
 
-void bzs_upgrade_hear_follower(struct bzs_member *member, const struct bzs_raft_message *message) {
+void bzs_upgrade_receive_from_follower(struct bzs_member *member, const struct bzs_raft_message *message) {
     bzs_member_peer(member, message->from)->version = is_upgraded(message) ? BZS_PEER_UPGRADED : BZS_PEER_OLD;
-    if (!is_upgraded(message) && bzs_raft_log_is_raised(member->log))
+    if (!is_upgraded(message) && bzs_raft_log_is_format_upgraded(member->log))
         warn_of_version(member, message->address);
 }
 
-void bzs_upgrade_hear_leader(struct bzs_member *member, const struct bzs_raft_message *message) {
-    if ((message->flags & BZS_RAFT_RAISED) != 0)
-        raise_directory(member);
+void bzs_upgrade_receive_from_leader(struct bzs_member *member, const struct bzs_raft_message *message) {
+    if ((message->flags & BZS_RAFT_FORMAT_UPGRADED) != 0)
+        upgrade_directory(member);
 }

@@ -5,9 +5,9 @@
  *
  * Every message says whether its sender can apply format 7. The leader allows the format only while all
  * listed members have said so in its term and still reply. With the first record that needs the format, the
- * group is permanently *raised* to that format: each member marks its directory before it stores such a
- * record, so that 0.1.1 refuses the directory. A raised group no longer waits for members that are down, and
- * adds no 0.1.1 member.
+ * group is permanently *upgraded* to that format: each member marks its directory before it stores such a
+ * record, so that 0.1.1 refuses the directory. An upgraded group no longer waits for members that are down,
+ * and adds no 0.1.1 member.
  */
 #ifndef BLITZDB_SERVER_UPGRADE_H
 #define BLITZDB_SERVER_UPGRADE_H
@@ -17,7 +17,7 @@
 /** On the leader: allows or forbids format 7 according to what the members have said. */
 void bzs_upgrade_choose_format(struct bzs_member *member);
 /**
- * On the leader: marks the group as raised if its database has logged format 7. Call before submitting an
+ * On the leader: upgrades the group's format if its database has logged format 7. Call before submitting an
  * entry.
  */
 void bzs_upgrade_note_writes(struct bzs_member *member);
@@ -27,8 +27,8 @@ void bzs_upgrade_note_writes(struct bzs_member *member);
  */
 bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_raft_message *join);
 /** On the leader: notes the version of a follower. */
-void bzs_upgrade_hear_follower(struct bzs_member *member, const struct bzs_raft_message *message);
-/** On a follower: marks its directory if the leader says that the group is raised. */
-void bzs_upgrade_hear_leader(struct bzs_member *member, const struct bzs_raft_message *message);
+void bzs_upgrade_receive_from_follower(struct bzs_member *member, const struct bzs_raft_message *message);
+/** On a follower: marks its directory if the leader says that the group's format is upgraded. */
+void bzs_upgrade_receive_from_leader(struct bzs_member *member, const struct bzs_raft_message *message);
 
 #endif

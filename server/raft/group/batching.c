@@ -7,18 +7,18 @@ bool bzs_batching_add(struct bzs_batching *batching, unsigned count) {
     return arrived >= batching->awaited;
 }
 
-static void begin_lingering(struct bzs_batching *batching, int64_t now_ns) {
+static void begin_delay(struct bzs_batching *batching, int64_t now_ns) {
     uint64_t awaited = batching->arrived + batching->in_flight;
     batching->in_flight = 0;
     if (awaited - batching->proposed < BZS_BATCHING_MIN)
         return;
     batching->awaited = awaited;
-    batching->until_ns = now_ns + BZS_BATCHING_LINGER_MS * INT64_C(1000000);
+    batching->until_ns = now_ns + BZS_BATCHING_DELAY_MS * INT64_C(1000000);
 }
 
-bool bzs_batching_lingers(struct bzs_batching *batching, int64_t now_ns) {
+bool bzs_batching_delays_proposal(struct bzs_batching *batching, int64_t now_ns) {
     if (batching->in_flight > 0)
-        begin_lingering(batching, now_ns);
+        begin_delay(batching, now_ns);
     if (now_ns < batching->until_ns && batching->arrived < batching->awaited)
         return true;
     batching->until_ns = 0;

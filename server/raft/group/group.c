@@ -113,9 +113,9 @@ static void notify(void *user, bool is_progress_only) {
         group->context.notify(group->context.user, is_progress_only);
 }
 
-static bool lingers(void *user) {
+static bool delays_proposal(void *user) {
     struct bzs_group_thread *group = user;
-    return bzs_batching_lingers(&group->batching, bzs_clock_ns(CLOCK_MONOTONIC));
+    return bzs_batching_delays_proposal(&group->batching, bzs_clock_ns(CLOCK_MONOTONIC));
 }
 
 static bool has_many_writers(void *user) {
@@ -145,7 +145,7 @@ static void say(void *user, bool is_warning, const char *text) {
 
 static const struct bzs_member_host host = {.send = send_raft_message,
                                             .notify = notify,
-                                            .lingers = lingers,
+                                            .delays_proposal = delays_proposal,
                                             .has_many_writers = has_many_writers,
                                             .begin_work = begin_work,
                                             .complete_request = complete_request,
@@ -245,9 +245,9 @@ static void *run(void *argument) {
         if (group->has_mail)
             drain_mailbox(group);
         due_ms = bzs_member_tick(group->member);
-        if (due_ms > BZS_BATCHING_LINGER_MS && group->batching.until_ns != 0 &&
+        if (due_ms > BZS_BATCHING_DELAY_MS && group->batching.until_ns != 0 &&
             bzs_member_may_propose(group->member))
-            due_ms = BZS_BATCHING_LINGER_MS;
+            due_ms = BZS_BATCHING_DELAY_MS;
     }
     signal_flag(group, &group->is_over);
     if (due_ms < 0)

@@ -8,22 +8,23 @@
 
 enum { OLDEST_VERSION = 1, TUNNEL_VERSION = 2, VERSION = 2 };
 enum { HEAD_SIZE = 4, HAS_MORE = 0x80 };
-enum purpose { CALLERS_PROOF = 1, CALLEDS_PROOF, FRAME_KEY };
+enum purpose { CALLER_PROOF = 1, CALLEE_PROOF, FRAME_KEY };
 
-static const struct bzs_hello model = {.magic = "BlitzDB", .oldest = OLDEST_VERSION, .newest = VERSION};
+static const struct bzs_hello hello_template = {
+    .magic = "BlitzDB", .oldest = OLDEST_VERSION, .newest = VERSION};
 
-_Static_assert(sizeof(model) == 315, "a hello never changes");
+_Static_assert(sizeof(hello_template) == 315, "a hello never changes");
 
 void bzs_wire_init(struct bzs_wire *wire, const struct bzs_group_settings *settings, bool is_caller) {
-    *wire = (struct bzs_wire){.is_caller = is_caller, .hello = model};
+    *wire = (struct bzs_wire){.is_caller = is_caller, .hello = hello_template};
     wire->hello.has_secret = settings->secret != NULL;
     randombytes_buf(wire->hello.challenge, sizeof(wire->hello.challenge));
     snprintf(wire->hello.address, sizeof(wire->hello.address), "%s", settings->address);
 }
 
 bool bzs_wire_may_be_hello(struct bzs_slice bytes) {
-    return memcmp(bytes.data, model.magic,
-                  bytes.size < sizeof(model.magic) ? bytes.size : sizeof(model.magic)) == 0;
+    return memcmp(bytes.data, hello_template.magic,
+                  bytes.size < sizeof(hello_template.magic) ? bytes.size : sizeof(hello_template.magic)) == 0;
 }
 
 static void derive(const struct bzs_hello hellos[2], const char *secret, enum purpose purpose, uint8_t *out) {
@@ -47,8 +48,8 @@ const char *bzs_wire_receive_hello(struct bzs_wire *wire, const struct bzs_hello
     wire->peer_has_tunnels = other->newest >= TUNNEL_VERSION;
     bool calls = wire->is_caller;
     const struct bzs_hello hellos[2] = {calls ? wire->hello : *other, calls ? *other : wire->hello};
-    derive(hellos, secret, CALLERS_PROOF, calls ? wire->proof : wire->expected_proof);
-    derive(hellos, secret, CALLEDS_PROOF, calls ? wire->expected_proof : wire->proof);
+    derive(hellos, secret, CALLER_PROOF, calls ? wire->proof : wire->expected_proof);
+    derive(hellos, secret, CALLEE_PROOF, calls ? wire->expected_proof : wire->proof);
     derive(hellos, secret, FRAME_KEY, wire->key);
     return NULL;
 }

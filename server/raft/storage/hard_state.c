@@ -7,7 +7,7 @@
 #include "base/byte_order.h"
 #include "raft/storage/files.h"
 
-enum { COPY_SIZE = 80, TRAILER_SIZE = 8, COPY_DISTANCE = 4096, FIRST_FORMAT = 1, RAISED_FORMAT = 2 };
+enum { COPY_SIZE = 80, TRAILER_SIZE = 8, COPY_DISTANCE = 4096, FIRST_FORMAT = 1, UPGRADED_FORMAT = 2 };
 
 static const char MAGIC[] = "BLITZBAL", TEMPORARY_NAME[] = BZS_HARD_STATE_NAME ".draft";
 
@@ -27,11 +27,11 @@ static int read_copy(struct bzs_hard_state_file *state_file, const blitzdb_env *
     uint8_t copy[COPY_SIZE];
     int failure = bzs_file_read(env, state_file->file, copy, sizeof copy, (uint64_t)number * COPY_DISTANCE);
     if (failure == 0)
-        failure = bzs_file_check_preamble(copy, sizeof copy, MAGIC, RAISED_FORMAT);
+        failure = bzs_file_check_preamble(copy, sizeof copy, MAGIC, UPGRADED_FORMAT);
     if (failure != 0)
         return failure;
     state_file->older_copy = 1 - number;
-    state_file->is_raised = bzs_file_format(copy) == RAISED_FORMAT;
+    state_file->is_format_upgraded = bzs_file_format(copy) == UPGRADED_FORMAT;
     state_file->hard_state.id = bzs_load_u64(copy + 16);
     state_file->hard_state.group_id = bzs_load_u64(copy + 24);
     state_file->hard_state.term = bzs_load_u64(copy + 32);
@@ -100,7 +100,8 @@ int bzs_hard_state_store(struct bzs_hard_state_file *state_file, const blitzdb_e
     uint8_t copy[COPY_SIZE + TRAILER_SIZE], *trailer = copy + COPY_SIZE;
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
         bzs_put_u64(copy + BZS_PREAMBLE_SIZE + 8 * i, fields[i]);
-    bzs_file_put_preamble(copy, COPY_SIZE, MAGIC, state_file->is_raised ? RAISED_FORMAT : FIRST_FORMAT);
+    bzs_file_put_preamble(copy, COPY_SIZE, MAGIC,
+                          state_file->is_format_upgraded ? UPGRADED_FORMAT : FIRST_FORMAT);
     bzs_put_u32(trailer, state_file->promise_ms);
     bzs_put_u32(trailer + 4, blitzdb_crc32c(0, trailer, 4));
     int failure = write_copy(state_file, env, copy);

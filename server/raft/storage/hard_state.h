@@ -41,7 +41,7 @@ struct bzs_hard_state_file {
      * See bzs_raft_log_promise_ms(). It is stored in a trailer after each copy, which version 0.1.1 ignores.
      */
     uint32_t promise_ms;
-    bool is_raised; /**< See bzs_raft_log_is_raised(). */
+    bool is_format_upgraded; /**< See bzs_raft_log_is_format_upgraded(). */
 };
 
 /** Reads the file, or returns ENOENT if there is none. The caller closes `file`, even after a failure. */

@@ -87,15 +87,15 @@ struct replacement {
 };
 
 /**
- * The state of a replay, which uses two cursors. `scout` reads ahead to the next entry that is known to be
- * committed. `reader` then passes on the entries up to there, and skips those that were replaced.
+ * The state of a replay, which uses two cursors. `lookahead` reads ahead to the next entry that is known to
+ * be committed. `reader` then passes on the entries up to there, and skips those that were replaced.
  */
 struct replay {
     const struct history *history;
     blitzdb_changes_fn fn;
     void *user;
-    struct cursor scout, reader;
-    struct bzs_fifo replacements; /**< The replacements between `reader` and `scout`. */
+    struct cursor lookahead, reader;
+    struct bzs_fifo replacements; /**< The replacements between `reader` and `lookahead`. */
     size_t next_base;
     uint64_t passed; /**< The index of the last entry that was passed to the callback. */
 };
@@ -135,11 +135,11 @@ static bool is_replaced(const struct replay *replay, uint64_t index) {
 }
 
 /**
- * Passes the entries between `reader` and `scout` to the callback. A barrier (a new leader's no-op entry) is
- * passed as NULL, which discards a frame of changes that an earlier leader left unfinished.
+ * Passes the entries between `reader` and `lookahead` to the callback. A barrier (a new leader's no-op entry)
+ * is passed as NULL, which discards a frame of changes that an earlier leader left unfinished.
  */
-static int follow_scout(struct replay *replay) {
-    while (replay->reader.lsn < replay->scout.lsn) {
+static int replay_to_lookahead(struct replay *replay) {
+    while (replay->reader.lsn < replay->lookahead.lsn) {
         struct bzs_record record;
         const uint8_t *bytes;
         int failure = read_record(&replay->reader, &record, &bytes);
@@ -157,12 +157,12 @@ static int follow_scout(struct replay *replay) {
     return 0;
 }
 
-static int scout(struct replay *replay) {
+static int advance_lookahead(struct replay *replay) {
     for (uint64_t last = 0;;) {
-        struct replacement here = {.lsn = replay->scout.lsn};
+        struct replacement here = {.lsn = replay->lookahead.lsn};
         struct bzs_record record;
         const uint8_t *bytes;
-        int failure = read_record(&replay->scout, &record, &bytes);
+        int failure = read_record(&replay->lookahead, &record, &bytes);
         if (failure != 0)
             return failure;
         if (record.index - 1 > (last > replay->passed ? last : replay->passed))
@@ -172,7 +172,7 @@ static int scout(struct replay *replay) {
             failure = bzs_fifo_push(replay->history->env, &replay->replacements, &here, sizeof here);
         last = record.index;
         if (failure == 0 && is_proven(replay, &record))
-            failure = follow_scout(replay);
+            failure = replay_to_lookahead(replay);
         if (failure != 0)
             return failure;
     }
@@ -187,12 +187,12 @@ static int pass_entries(struct replay *replay) {
     if (failure == 0)
         failure = bzs_history_find_segment(env, history->dir.text, &segments, replay->passed, &first);
     if (failure == 0)
-        failure = open_cursor(&replay->scout, history, &segments, first);
+        failure = open_cursor(&replay->lookahead, history, &segments, first);
     if (failure == 0)
         failure = open_cursor(&replay->reader, history, &segments, first);
     if (failure == 0)
-        failure = scout(replay);
-    bzs_raft_log_close(replay->scout.log);
+        failure = advance_lookahead(replay);
+    bzs_raft_log_close(replay->lookahead.log);
     bzs_raft_log_close(replay->reader.log);
     env->free(env->user, replay->replacements.memory);
     env->free(env->user, segments.numbers);

@@ -43,7 +43,7 @@ struct base {
     int64_t replaced_ms; /**< The time from which the next base can be restored, or 0 if unknown. */
 };
 
-struct survey {
+struct inventory {
     struct bzs_history_listing files[BZS_HISTORY_TIMES + 1];
     size_t old_segments; /**< The number of segments that are no longer part of the Raft log. */
 };
@@ -64,9 +64,9 @@ static int64_t first_mark_ms(const struct bzs_raft_history *history, uint64_t in
 }
 
 /** Extends a base by the old segments that it needs. */
-static int add_segments(const struct bzs_raft_history *history, const struct survey *survey,
+static int add_segments(const struct bzs_raft_history *history, const struct inventory *inventory,
                         struct base *base) {
-    struct bzs_history_listing segments = survey->files[BZS_HISTORY_SEGMENT];
+    struct bzs_history_listing segments = inventory->files[BZS_HISTORY_SEGMENT];
     size_t first = base->first_segment;
     if (segments.count > first)
         segments.count = first + 1;
@@ -77,9 +77,10 @@ static int add_segments(const struct bzs_raft_history *history, const struct sur
 }
 
 /** Changes `base` to the base before it. Returns ENOENT if there is none. */
-static int step_back(const struct bzs_raft_history *history, const struct survey *survey, struct base *base) {
-    const struct bzs_history_listing *snapshots = &survey->files[BZS_HISTORY_SNAPSHOT];
-    const struct bzs_history_listing *times = &survey->files[BZS_HISTORY_TIMES];
+static int previous_base(const struct bzs_raft_history *history, const struct inventory *inventory,
+                         struct base *base) {
+    const struct bzs_history_listing *snapshots = &inventory->files[BZS_HISTORY_SNAPSHOT];
+    const struct bzs_history_listing *times = &inventory->files[BZS_HISTORY_TIMES];
     uint64_t index = 0;
     for (size_t i = 0; i < snapshots->count && snapshots->numbers[i] < base->index; i++)
         index = snapshots->numbers[i];
@@ -92,7 +93,7 @@ static int step_back(const struct bzs_raft_history *history, const struct survey
     if (since_ms <= base->since_ms)
         base->replaced_ms = base->since_ms;
     base->since_ms = since_ms;
-    return add_segments(history, survey, base);
+    return add_segments(history, inventory, base);
 }
 
 /** Returns the time from which `history-seconds` no longer requires a base to be kept. */
@@ -104,29 +105,29 @@ static int64_t expiry_ms(const struct bzs_raft_history *history, const struct ba
 }
 
 /** Finds the oldest base within the limits and `bytes_max`. */
-static int find_oldest(const struct bzs_raft_history *history, const struct survey *survey,
+static int find_oldest(const struct bzs_raft_history *history, const struct inventory *inventory,
                        uint64_t bytes_max, struct base *oldest_out) {
     const struct bzs_history_state *state = &history->pruned;
     *oldest_out = (struct base){.index = state->snapshot_index,
-                                .first_segment = survey->old_segments,
+                                .first_segment = inventory->old_segments,
                                 .since_ms = first_mark_ms(history, state->snapshot_index, 0)};
     if (state->seconds == 0 && state->bytes == 0)
         return 0;
     if (state->bytes != 0 && (uint64_t)state->bytes < bytes_max)
         bytes_max = (uint64_t)state->bytes;
     for (struct base base = *oldest_out;; *oldest_out = base) {
-        int failure = step_back(history, survey, &base);
+        int failure = previous_base(history, inventory, &base);
         if (failure != 0 || base.snapshot_bytes + base.segment_bytes > bytes_max ||
             expiry_ms(history, &base) <= history->env->now_ms(history->env->user))
             return failure == ENOENT ? 0 : failure;
     }
 }
 
-static void remove_before(const struct bzs_raft_history *history, const struct survey *survey,
+static void remove_before(const struct bzs_raft_history *history, const struct inventory *inventory,
                           const struct base *oldest) {
     const blitzdb_env *env = history->env;
     for (int kind = BZS_HISTORY_TIMES; kind >= BZS_HISTORY_SEGMENT; kind--) {
-        const struct bzs_history_listing *files = &survey->files[kind];
+        const struct bzs_history_listing *files = &inventory->files[kind];
         for (size_t i = 0; i < files->count; i++)
             if (kind == BZS_HISTORY_SEGMENT ? i < oldest->first_segment : files->numbers[i] < oldest->index)
                 (void)env->remove(
@@ -139,25 +140,25 @@ static void remove_before(const struct bzs_raft_history *history, const struct s
  */
 static bool prune(struct bzs_raft_history *history, uint64_t bytes_max) {
     const blitzdb_env *env = history->env;
-    struct survey survey = {0};
+    struct inventory inventory = {0};
     struct base oldest;
     int failure = 0;
     for (int kind = BZS_HISTORY_SEGMENT; kind <= BZS_HISTORY_TIMES && failure == 0; kind++)
-        failure = bzs_history_list(env, history->dir, (enum bzs_history_file)kind, &survey.files[kind]);
-    const struct bzs_history_listing *segments = &survey.files[BZS_HISTORY_SEGMENT];
-    while (survey.old_segments < segments->count &&
-           segments->numbers[survey.old_segments] < history->pruned.log_begin)
-        survey.old_segments++;
+        failure = bzs_history_list(env, history->dir, (enum bzs_history_file)kind, &inventory.files[kind]);
+    const struct bzs_history_listing *segments = &inventory.files[BZS_HISTORY_SEGMENT];
+    while (inventory.old_segments < segments->count &&
+           segments->numbers[inventory.old_segments] < history->pruned.log_begin)
+        inventory.old_segments++;
     if (failure == 0)
-        failure = find_oldest(history, &survey, bytes_max, &oldest);
+        failure = find_oldest(history, &inventory, bytes_max, &oldest);
     history->prune_at_ms = failure == 0 ? expiry_ms(history, &oldest) : env->now_ms(env->user) + RETRY_MS;
     if (failure == 0) {
-        remove_before(history, &survey, &oldest);
+        remove_before(history, &inventory, &oldest);
         history->since_ms = oldest.since_ms;
         history->kept_bytes = oldest.snapshot_bytes + oldest.segment_bytes;
     }
     for (int kind = BZS_HISTORY_SEGMENT; kind <= BZS_HISTORY_TIMES; kind++)
-        env->free(env->user, survey.files[kind].numbers);
+        env->free(env->user, inventory.files[kind].numbers);
     return failure == 0;
 }
 

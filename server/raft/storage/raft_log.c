@@ -15,13 +15,13 @@ void bzs_raft_log_set_hard_state(struct bzs_raft_log *log, struct bzs_hard_state
     log->state_file.hard_state = hard_state;
 }
 
-bool bzs_raft_log_is_raised(const struct bzs_raft_log *log) {
-    return log->state_file.is_raised;
+bool bzs_raft_log_is_format_upgraded(const struct bzs_raft_log *log) {
+    return log->state_file.is_format_upgraded;
 }
 
-void bzs_raft_log_raise(struct bzs_raft_log *log) {
-    log->is_state_dirty |= !log->state_file.is_raised;
-    log->state_file.is_raised = true;
+void bzs_raft_log_upgrade_format(struct bzs_raft_log *log) {
+    log->is_state_dirty |= !log->state_file.is_format_upgraded;
+    log->state_file.is_format_upgraded = true;
 }
 
 uint32_t bzs_raft_log_promise_ms(const struct bzs_raft_log *log) {

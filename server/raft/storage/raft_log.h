@@ -59,11 +59,12 @@ void bzs_raft_log_set_promise_ms(struct bzs_raft_log *log, uint32_t promise_ms);
  * Returns true if the member may hold changes in format 7 (raft/consensus/upgrade.h). Version 0.1.1 refuses
  * such a directory.
  */
-bool bzs_raft_log_is_raised(const struct bzs_raft_log *log);
+bool bzs_raft_log_is_format_upgraded(const struct bzs_raft_log *log);
 /**
- * Makes bzs_raft_log_is_raised() true, permanently. The mark becomes durable together with the hard state.
+ * Makes bzs_raft_log_is_format_upgraded() true, permanently. The mark becomes durable together with the hard
+ * state.
  */
-void bzs_raft_log_raise(struct bzs_raft_log *log);
+void bzs_raft_log_upgrade_format(struct bzs_raft_log *log);
 
 /** Returns the index of the first entry, which is 1 in a new directory. */
 uint64_t bzs_raft_log_first_index(const struct bzs_raft_log *log);

@@ -74,8 +74,8 @@ int bzs_raft_snapshot_open_path(struct bzs_raft_snapshot *snapshot, const blitzd
     return failure;
 }
 
-static int open_and(int (*finish)(const struct bzs_raft_snapshot *), struct bzs_raft_snapshot *snapshot,
-                    const blitzdb_env *env, const char *dir, const char *name) {
+static int open_with(int (*finish)(const struct bzs_raft_snapshot *), struct bzs_raft_snapshot *snapshot,
+                     const blitzdb_env *env, const char *dir, const char *name) {
     int failure = bzs_raft_snapshot_open_path(snapshot, env, bzs_file_path(dir, name).text);
     bool is_absent = failure == ENOENT;
     snapshot->dir = dir;
@@ -88,18 +88,18 @@ static int open_and(int (*finish)(const struct bzs_raft_snapshot *), struct bzs_
 
 int bzs_raft_snapshot_open(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env, const char *dir) {
     bzs_raft_snapshot_discard(&(struct bzs_raft_snapshot){.env = env, .dir = dir});
-    return open_and(sync_directory, snapshot, env, dir, NAME);
+    return open_with(sync_directory, snapshot, env, dir, NAME);
 }
 
 int bzs_raft_snapshot_inspect(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env, const char *dir) {
-    return open_and(check_body, snapshot, env, dir, NAME);
+    return open_with(check_body, snapshot, env, dir, NAME);
 }
 
 int bzs_raft_snapshot_inspect_converted(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env,
                                         const char *dir) {
     int failure = bzs_raft_snapshot_inspect(snapshot, env, dir);
     return failure != 0 || snapshot->file != NULL ? failure
-                                                  : open_and(check_body, snapshot, env, dir, STAGED_NAME);
+                                                  : open_with(check_body, snapshot, env, dir, STAGED_NAME);
 }
 
 void bzs_raft_snapshot_close(struct bzs_raft_snapshot *snapshot) {
