@@ -46,7 +46,7 @@ static const struct {
 enum { PORT_COUNT = sizeof(ports) / sizeof(ports[0]) };
 
 /** Copies a text if INFO can show it unchanged. Any other text is replaced by its hash. */
-static void copy_showable(struct bzs_slice text, char *text_out, size_t size) {
+static void copy_printable(struct bzs_slice text, char *text_out, size_t size) {
     bool is_showable = text.size < size;
     for (size_t i = 0; is_showable && i < text.size; i++)
         is_showable = text.data[i] > ' ' && text.data[i] <= '~' && text.data[i] != ',' && text.data[i] != '=';
@@ -61,8 +61,8 @@ static void add_setting(struct bzs_announcement *announcement, struct bzs_slice 
     if (announcement->setting_count == BZS_ANNOUNCED_SETTINGS_MAX)
         return;
     struct bzs_announced_setting *setting = &announcement->settings[announcement->setting_count++];
-    copy_showable(name, setting->name, sizeof(setting->name));
-    copy_showable(value, setting->value, sizeof(setting->value));
+    copy_printable(name, setting->name, sizeof(setting->name));
+    copy_printable(value, setting->value, sizeof(setting->value));
 }
 
 void bzs_announcement_init(struct bzs_announcement *announcement, struct bzs_config *config,

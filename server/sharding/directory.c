@@ -126,13 +126,13 @@ static bool store(struct bzs_directory *directory, const struct entry *received)
 
 bool bzs_directory_receive(struct bzs_directory *directory, const char *from, struct bzs_slice message) {
     struct entry received;
-    bool has_news = false;
+    bool has_changed = false;
     for (unsigned i = 0; i < ENTRIES_MAX && bzs_announcement_decode(&message, &received.announcement); i++) {
         bool is_of_sender = strcmp(received.announcement.address, from) == 0;
         received.heard_ms = is_of_sender ? bzs_clock_ms(CLOCK_MONOTONIC) : 0;
-        has_news |= store(directory, &received);
+        has_changed |= store(directory, &received);
     }
-    return has_news;
+    return has_changed;
 }
 
 /* ---- Endpoints ---- */

@@ -180,7 +180,7 @@ static bool have_workers_passed(struct bzs_cluster *cluster, bool begins) {
     return cluster->host.worker_barrier(cluster->host.user, begins);
 }
 
-static bool are_tickets_back(struct bzs_cluster *cluster, bool begins) {
+static bool are_tickets_returned(struct bzs_cluster *cluster, bool begins) {
     pthread_mutex_lock(&cluster->mutex);
     if (begins) {
         cluster->ticket++;
@@ -209,7 +209,7 @@ bool bzs_leader_set_fence(struct bzs_leader *leader, enum bzs_fence fence, struc
     cluster->fenced_first = slots.first;
     cluster->fenced_last = slots.last;
     cluster->fence = (int)fence;
-    return await(leader, have_workers_passed) && await(leader, are_tickets_back);
+    return await(leader, have_workers_passed) && await(leader, are_tickets_returned);
 }
 
 bool bzs_leader_check_keyless_writes(struct bzs_leader *leader) {

@@ -16,9 +16,10 @@ enum {
     ATTEMPTS_MAX = 5,
     ROUNDS_MAX = 16, /* The most rounds of sending dirty keys. */
     /*
-     * The most tries to pause all slots for the switch of owner. A large key can abort any try but the last.
+     * The most tries to pause all slots for the cutover, which changes their owner. A large key can abort any
+     * try but the last.
      */
-    SWITCHES_MAX = 4,
+    CUTOVERS_MAX = 4,
     LATER_ROUNDS_MAX = 4, /* The most rounds of sending dirty keys before each further try. */
     FINAL_KEYS_MAX = 128,
     BATCH_BYTES = 256 << 10,
@@ -34,7 +35,7 @@ struct source {
     struct bzs_key_set large_keys;
     /** The number of pieces sent in this round, not counting the first piece of each key. */
     uint64_t extra_pieces;
-    enum { COPYING, SWITCHING, SWITCH_CALLED_OFF, SWITCHING_FOR_GOOD } phase;
+    enum { COPYING, CUTOVER, CUTOVER_ABORTED, FINAL_CUTOVER } phase;
 };
 
 static bool send_request(struct source *source, enum bzs_cluster_message_kind kind, const void *body,
@@ -70,15 +71,15 @@ static bool send_record(struct source *source, const struct bzs_migrated_key *re
 }
 
 /**
- * Aborts the switch of owner and resumes the slots, because sending a large key would keep all of them
- * paused. Writes to that key's slot stay paused, so the key will have no changes left at the next try.
+ * Aborts the cutover and resumes the slots, because sending a large key would keep all of them paused. Writes
+ * to that key's slot stay paused, so the key will have no changes left at the next try.
  */
 static void pause_only_slot_of(struct source *source, struct bzs_slice key) {
     struct bzs_cluster *cluster = source->leader->cluster;
     cluster->is_slot_paused[bzs_slot_of(key)] = true;
-    if (source->phase == SWITCH_CALLED_OFF)
+    if (source->phase == CUTOVER_ABORTED)
         return;
-    source->phase = SWITCH_CALLED_OFF;
+    source->phase = CUTOVER_ABORTED;
     cluster->fence = BZS_FENCE_TRACK_WRITES;
     cluster->host.on_routing_changed(cluster->host.user, false);
 }
@@ -110,7 +111,7 @@ static bool send_pieces(struct source *source, struct bzs_slice key) {
         if (status != BLITZDB_OK)
             break;
         source->extra_pieces += !is_first;
-        if (!is_first && (source->phase == SWITCHING || source->phase == SWITCH_CALLED_OFF))
+        if (!is_first && (source->phase == CUTOVER || source->phase == CUTOVER_ABORTED))
             pause_only_slot_of(source, key);
         record.payload.data = piece;
         bzs_gossip_tick(leader);
@@ -223,10 +224,10 @@ static bool catch_up(struct source *source, size_t rounds_max) {
 }
 
 /**
- * Pauses the slots and sends the last dirty keys. Afterwards `phase` is SWITCH_CALLED_OFF if a large key has
+ * Pauses the slots and sends the last dirty keys. Afterwards `phase` is CUTOVER_ABORTED if a large key has
  * ended the pause.
  */
-static bool try_switch(struct source *source) {
+static bool try_cutover(struct source *source) {
     if (!set_fence(source, BZS_FENCE_PAUSE_SLOTS) || !set_fence(source, BZS_FENCE_PAUSE_BLOCKED))
         return false;
     struct bzs_key_set keys = bzs_cluster_take_dirty_keys(source->leader->cluster);
@@ -236,11 +237,11 @@ static bool try_switch(struct source *source) {
 }
 
 static bool send_rest(struct source *source) {
-    for (int tries = 1; tries == 1 || source->phase == SWITCH_CALLED_OFF; tries++) {
+    for (int tries = 1; tries == 1 || source->phase == CUTOVER_ABORTED; tries++) {
         if (!catch_up(source, tries == 1 ? ROUNDS_MAX : LATER_ROUNDS_MAX))
             return false;
-        source->phase = tries < SWITCHES_MAX ? SWITCHING : SWITCHING_FOR_GOOD;
-        if (!try_switch(source))
+        source->phase = tries < CUTOVERS_MAX ? CUTOVER : FINAL_CUTOVER;
+        if (!try_cutover(source))
             return false;
     }
     assert(source->leader->cluster->fence == BZS_FENCE_PAUSE_BLOCKED); /* Clients can dirty no more keys. */

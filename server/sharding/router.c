@@ -11,7 +11,7 @@ static bool has_current_map(const struct bzs_cluster *cluster) {
     return cluster->role_epoch == cluster->host.raft_status->role_epoch;
 }
 
-static bool is_on_data(const struct bzs_command *command) {
+static bool accesses_data(const struct bzs_command *command) {
     return (command->flags & (BZS_WRITE | BZS_READONLY)) != 0 ||
            (command->traits & (BZS_RUNS_SCRIPT | BZS_RUNS_QUEUE)) != 0;
 }
@@ -135,7 +135,8 @@ enum bzs_router_verdict bzs_router_admit(struct bzs_cluster *cluster, struct bzs
     if (!has_current_map(cluster))
         bzs_cluster_refresh(cluster);
     if (!has_current_map(cluster))
-        return is_on_data(call->command) ? wait_unless(cluster->role_epoch == 0, call) : BZS_ROUTER_ADMITTED;
+        return accesses_data(call->command) ? wait_unless(cluster->role_epoch == 0, call)
+                                            : BZS_ROUTER_ADMITTED;
     if (cluster->fence == BZS_FENCE_NONE && !cluster->is_sharded)
         return BZS_ROUTER_ADMITTED;
     if ((call->command->traits & BZS_RUNS_SCRIPT) != 0 && cluster->fence >= BZS_FENCE_PAUSE_SLOTS)
@@ -156,7 +157,7 @@ uint64_t bzs_router_loss_count(struct bzs_cluster *cluster) {
 }
 
 uint64_t bzs_router_take_ticket(struct bzs_cluster *cluster, const struct bzs_command *command) {
-    if (cluster == NULL || !is_on_data(command))
+    if (cluster == NULL || !accesses_data(command))
         return 0;
     pthread_mutex_lock(&cluster->mutex);
     uint64_t ticket = cluster->ticket;
