@@ -59,11 +59,11 @@ static bool append(const struct bzs_saved_users *copy, struct bzs_slice text) {
 }
 
 void bzs_saved_users_record(struct bzs_saved_users *copy, struct bzs_slice text, bool is_whole) {
-    int error = !is_whole && !copy->is_behind && append(copy, text) ? 0 : replace(copy);
-    if (error != 0 && !copy->is_behind)
+    int error = !is_whole && !copy->is_stale && append(copy, text) ? 0 : replace(copy);
+    if (error != 0 && !copy->is_stale)
         bzs_say(copy->messages, BZS_WARNING,
                 "%s cannot be written: %s. After a restart, logins use older passwords until this member has "
                 "caught up",
                 copy->path, strerror(error));
-    copy->is_behind = error != 0;
+    copy->is_stale = error != 0;
 }

@@ -17,7 +17,7 @@ struct bzs_saved_users {
     struct bzs_access *access;
     const struct bzs_messages *messages;
     char *path;
-    bool is_behind; /**< The last write has failed, so the next one has to replace the file. */
+    bool is_stale; /**< The last write has failed, so the next one has to replace the file. */
 };
 
 /** Returns false if memory ran out. */

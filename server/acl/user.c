@@ -219,7 +219,7 @@ static const char *apply_rule(struct bzs_user *user, struct bzs_slice rule, bool
     return NULL;
 }
 
-static bool closes(struct bzs_slice rule) {
+static bool closes_selector(struct bzs_slice rule) {
     return rule.size > 0 && rule.data[rule.size - 1] == ')';
 }
 
@@ -233,7 +233,7 @@ static const char *apply_word(struct bzs_user *user, struct bzs_selector *select
     if (selector == NULL)
         why = apply_rule(user, rule.text, opens_channels);
     /* A rule in a selector must not end with ')', which would close the selector when a file is read back. */
-    else if (!closes(rule.text))
+    else if (!closes_selector(rule.text))
         why = bzs_selector_apply(selector, rule.text);
     bzs_acl_word_deinit(&rule);
     return why;
@@ -251,14 +251,14 @@ static const char *apply_selector(struct bzs_user *user, const struct bzs_user_c
     return why;
 }
 
-static bool opens(struct bzs_slice rule) {
+static bool opens_selector(struct bzs_slice rule) {
     return rule.size > 0 && rule.data[0] == '(';
 }
 
 /** Finds the end of the rule at `first`. Returns false if its parenthesis is not closed. */
 static bool find_last(struct bzs_user_change *change) {
     change->last = change->first;
-    while (opens(change->rules[change->first]) && !closes(change->rules[change->last]))
+    while (opens_selector(change->rules[change->first]) && !closes_selector(change->rules[change->last]))
         if (++change->last == change->count)
             return false;
     return true;
@@ -272,7 +272,7 @@ bool bzs_user_apply(struct bzs_user *user, struct bzs_user_change *change) {
     for (change->first = 0; change->first < change->count; change->first = change->last + 1) {
         struct bzs_slice rule = change->rules[change->first];
         find_last(change);
-        if (opens(rule))
+        if (opens_selector(rule))
             change->why = apply_selector(user, change);
         else if (rule.size > 0)
             change->why = apply_word(user, NULL, rule, change->opens_channels);

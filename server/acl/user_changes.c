@@ -118,7 +118,7 @@ static bool accepts_logins_of(const struct bzs_user *user, const struct bzs_user
  * Prepares a user to replace its previous version `before`. This decides whether the user's clients are
  * disconnected, and copies the fast hashes of passwords that have already been verified.
  */
-static void succeed(struct bzs_user *user, const struct bzs_user *before, bool reviews_logins) {
+static void prepare_replacement(struct bzs_user *user, const struct bzs_user *before, bool reviews_logins) {
     user->ends_logins = reviews_logins && !accepts_logins_of(user, before);
     for (size_t i = 0; i < user->password_count; i++) {
         const struct bzs_password *known = find_password(before, &user->passwords[i]);
@@ -127,12 +127,11 @@ static void succeed(struct bzs_user *user, const struct bzs_user *before, bool r
     }
 }
 
-static bool put_in_force(struct bzs_access *access, struct effect *effect,
-                         const struct bzs_user_changes *changes) {
+static bool apply(struct bzs_access *access, struct effect *effect, const struct bzs_user_changes *changes) {
     for (size_t i = 0; i < effect->defined.count; i++) {
         struct bzs_user *user = effect->defined.items[i], *before = bzs_access_find(access, user->name);
         if (before != NULL)
-            succeed(user, before, changes->reviews_logins);
+            prepare_replacement(user, before, changes->reviews_logins);
         bzs_user_release(before);
     }
     access->was_changed = true;
@@ -153,7 +152,7 @@ bool bzs_user_changes_apply(struct bzs_access *access, const struct bzs_user_cha
     struct effect effect = {.messages = messages};
     /* The default user has to exist, even if the text is damaged. */
     bool is_done = (!changes->is_whole || read_line(&effect, bzs_slice_of("user default off"))) &&
-                   read_text(&effect, changes->text) && put_in_force(access, &effect, changes);
+                   read_text(&effect, changes->text) && apply(access, &effect, changes);
     bzs_users_deinit(&effect.defined);
     bzs_users_deinit(&effect.deleted);
     free(effect.rules);
