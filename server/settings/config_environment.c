@@ -15,7 +15,7 @@ enum { NAME_SIZE = 128 };
  * Converts a character of a setting's name for a variable: letters to upper case, and a dash to an
  * underscore.
  */
-static char in_variable(char c) {
+static char to_variable_char(char c) {
     return c == '-' ? '_' : c >= 'a' && c <= 'z' ? (char)(c - 'a' + 'A') : c;
 }
 
@@ -23,7 +23,7 @@ static char in_variable(char c) {
 static void name_variable(const char *setting, char *out, size_t size) {
     snprintf(out, size, PREFIX "%s", setting);
     for (char *c = out + strlen(PREFIX); *c != '\0'; c++)
-        *c = in_variable(*c);
+        *c = to_variable_char(*c);
 }
 
 /**
@@ -31,13 +31,13 @@ static void name_variable(const char *setting, char *out, size_t size) {
  * DB_NAME=/CONTAINER/db, and DB_ENV_... for the variables of the other container.
  */
 static bool is_linked(const char *variable, size_t size) {
-    static const char behind[] = "_NAME=/";
+    static const char suffix[] = "_NAME=/";
     for (char **other = environ; *other != NULL; other++) {
-        if (strncmp(*other, variable, size) != 0 || strncmp(*other + size, behind, strlen(behind)) != 0)
+        if (strncmp(*other, variable, size) != 0 || strncmp(*other + size, suffix, strlen(suffix)) != 0)
             continue;
         const char *alias = strrchr(*other, '/') + 1;
         size_t same = 0;
-        while (same < size && in_variable(alias[same]) == variable[same])
+        while (same < size && to_variable_char(alias[same]) == variable[same])
             same++;
         return same == size && alias[size] == '\0';
     }
@@ -64,13 +64,13 @@ static bool is_service_link(const char *variable) {
 }
 
 /** Returns true for a variable that is not a setting but belongs to other software, such as the bindings. */
-static bool is_of_others(const char *variable) {
+static bool is_foreign_variable(const char *variable) {
     return strncmp(variable, PREFIX "LIBRARY=", strlen(PREFIX "LIBRARY=")) == 0 || is_service_link(variable);
 }
 
 static bool is_ours(const char *variable) {
     return strncmp(variable, PREFIX, strlen(PREFIX)) == 0 && strchr(variable, '=') != NULL &&
-           !is_of_others(variable);
+           !is_foreign_variable(variable);
 }
 
 /** Returns the setting that a variable names exactly, or NULL. */
@@ -116,7 +116,7 @@ bool bzs_config_read_environment(struct bzs_config *config, struct bzs_config_er
  * because short names are too alike.
  */
 static const char *misspelt_setting(const char *name) {
-    enum { TWO_MISTAKES_FROM = 10 };
+    enum { TWO_TYPOS_LENGTH_MIN = 10 };
     size_t size = strlen(name);
     /*
      * These words are one letter away from a setting, but scripts and clients use them for their own
@@ -124,7 +124,7 @@ static const char *misspelt_setting(const char *name) {
      */
     if (size < 3 || bzs_slice_is_among(bzs_slice_of(name), "bin database"))
         return NULL;
-    return bzs_config_nearest_name(name, size < TWO_MISTAKES_FROM ? 1 : 2);
+    return bzs_config_nearest_name(name, size < TWO_TYPOS_LENGTH_MIN ? 1 : 2);
 }
 
 /**
@@ -141,7 +141,7 @@ static const char *unread_secret(const struct bzs_config *config, const char *na
 
 static bool check_unknown(struct bzs_config *config, const char *variable,
                           const struct bzs_config_place *place) {
-    char name[NAME_SIZE], meant[NAME_SIZE];
+    char name[NAME_SIZE], suggestion[NAME_SIZE];
     int size = (int)strcspn(variable, "=");
     snprintf(name, sizeof(name), "%.*s", size - (int)strlen(PREFIX), variable + strlen(PREFIX));
     for (char *c = name; *c != '\0'; c++)
@@ -149,9 +149,9 @@ static bool check_unknown(struct bzs_config *config, const char *variable,
     const char *setting = misspelt_setting(name);
     setting = setting != NULL ? setting : unread_secret(config, name);
     if (setting != NULL) {
-        name_variable(setting, meant, sizeof(meant));
+        name_variable(setting, suggestion, sizeof(suggestion));
         return bzs_config_refuse(place, "%.*s is not a setting; use %s, or remove the variable", size,
-                                 variable, meant);
+                                 variable, suggestion);
     }
     bool hints = !config->has_password && strstr(name, "pass") != NULL;
     bzs_config_warn(config, "the environment variable %.*s is not a setting and is ignored%s", size, variable,

@@ -28,7 +28,7 @@ static bool refuse(const struct check *check, const char *setting, const char *v
 
 /* ---- Valid combinations ---- */
 
-static bool holds(const char *path, const char *pattern) {
+static bool has_matching_file(const char *path, const char *pattern) {
     DIR *folder = path != NULL ? opendir(path) : NULL;
     if (folder == NULL)
         return false;
@@ -40,37 +40,38 @@ static bool holds(const char *path, const char *pattern) {
 }
 
 static bool holds_database(const char *path) {
-    return holds(path, "MANIFEST") || holds(path, "log-0*") || holds(path, "snapshot-0*");
+    return has_matching_file(path, "MANIFEST") || has_matching_file(path, "log-0*") ||
+           has_matching_file(path, "snapshot-0*");
 }
 
 /** Returns true if a crash has interrupted a conversion after its commit (raft/storage/single_files.h). */
 static bool is_converted(const char *path) {
-    return holds(path, "MANIFEST.converted");
+    return has_matching_file(path, "MANIFEST.converted");
 }
 
-static bool suits_single_server(const struct check *check) {
+static bool validate_single_server(const struct check *check) {
     const struct bzs_config *config = check->config;
     const struct bzs_group_settings *group = &config->group;
-    const char *said = group->members != NULL       ? "group"
-                       : group->join != NULL        ? "group-join"
-                       : group->secret != NULL      ? "group-secret"
-                       : group->port != 0           ? "group-port"
-                       : group->speaks_tls          ? "group-tls"
-                       : group->is_replica          ? "group-replica"
-                       : group->recovers            ? "group-recover"
-                       : config->sentinel.port != 0 ? "sentinel-port"
-                                                    : NULL;
-    if (said != NULL)
-        return refuse(check, said, NULL,
+    const char *group_setting = group->members != NULL       ? "group"
+                                : group->join != NULL        ? "group-join"
+                                : group->secret != NULL      ? "group-secret"
+                                : group->port != 0           ? "group-port"
+                                : group->speaks_tls          ? "group-tls"
+                                : group->is_replica          ? "group-replica"
+                                : group->recovers            ? "group-recover"
+                                : config->sentinel.port != 0 ? "sentinel-port"
+                                                             : NULL;
+    if (group_setting != NULL)
+        return refuse(check, group_setting, NULL,
                       "needs the address at which others reach this server: set 'group-address'");
-    return config->host_db != NULL || !holds(config->dir, "group") ||
+    return config->host_db != NULL || !has_matching_file(config->dir, "group") ||
            (holds_database(config->dir) && !is_converted(config->dir)) ||
            refuse(check, "dir", config->dir,
                   "it belongs to a member of a group: set 'group-address' as it was, or choose another "
                   "directory");
 }
 
-static bool suits_member(const struct check *check) {
+static bool validate_member(const struct check *check) {
     const struct bzs_config *config = check->config;
     const struct bzs_group_settings *group = &config->group;
     const char *recovery_source = bzs_config_place_of(config, "group-recover", check->otherwise).source;
@@ -100,7 +101,8 @@ static bool suits_member(const struct check *check) {
          "joins a group and 'group' founds one: leave one of them out"},
         {group->recovers && strcmp(recovery_source, check->otherwise->source) != 0, "group-recover",
          "applies to one start only: give it on the command line"},
-        {group->recovers && !holds(config->dir, "group"), "group-recover", "needs the 'dir' of a member"},
+        {group->recovers && !has_matching_file(config->dir, "group"), "group-recover",
+         "needs the 'dir' of a member"},
         {group->secret != NULL && strlen(group->secret) < SECRET_SIZE_MIN, "group-secret",
          "could be guessed: use 16 random characters or more"},
         {group->speaks_tls && (config->tls.cert_file == NULL || config->tls.key_file == NULL ||
@@ -131,7 +133,7 @@ static bool is_master_name(const char *name) {
     return size > 0 && size <= BZS_SENTINEL_NAME_MAX;
 }
 
-static bool suits_sentinel(const struct check *check) {
+static bool validate_sentinel(const struct check *check) {
     const struct bzs_config *config = check->config;
     int64_t port = config->sentinel.port;
     if (!is_master_name(config->sentinel.master_name))
@@ -145,17 +147,17 @@ static bool suits_sentinel(const struct check *check) {
 }
 
 /** Checks that a single server's database in `dir`, if there is one, may become the data of a new group. */
-static bool suits_conversion(const struct check *check) {
+static bool validate_conversion(const struct check *check) {
     const struct bzs_config *config = check->config;
     char folder[BZS_CONFIG_VALUE_SIZE + 8];
     snprintf(folder, sizeof(folder), "%s/group", config->dir);
     if (!holds_database(config->dir) || is_converted(config->dir))
         return true;
-    if (!holds(config->dir, "MANIFEST"))
+    if (!has_matching_file(config->dir, "MANIFEST"))
         return refuse(check, "dir", NULL,
                       "holds a single server's files without their MANIFEST: restore a backup, or give the "
                       "member an empty directory");
-    if (holds(folder, "image") || holds(folder, "*.journal"))
+    if (has_matching_file(folder, "image") || has_matching_file(folder, "*.journal"))
         return refuse(
             check, "dir", NULL,
             "holds both the database of a single server and a member's data in 'group': move one of "
@@ -296,7 +298,7 @@ static bool complete_addresses(const struct check *check) {
 
 bool bzs_config_complete_group(struct bzs_config *config, const struct bzs_config_place *place) {
     const struct check check = {config, place};
-    return config->group.address == NULL ? suits_single_server(&check)
-                                         : suits_member(&check) && suits_conversion(&check) &&
-                                               complete_addresses(&check) && suits_sentinel(&check);
+    return config->group.address == NULL ? validate_single_server(&check)
+                                         : validate_member(&check) && validate_conversion(&check) &&
+                                               complete_addresses(&check) && validate_sentinel(&check);
 }

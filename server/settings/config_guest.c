@@ -56,7 +56,7 @@ static bool parse_copy(struct bzs_config *config, const struct bzs_config_place 
     return parsed;
 }
 
-static bool suits_guest(const struct bzs_config *config, const struct bzs_config_place *place) {
+static bool validate_embedded(const struct bzs_config *config, const struct bzs_config_place *place) {
     const char *opened = "the program has opened the database", *owned = "the process is the program's";
     const struct {
         const char *name;
@@ -79,9 +79,9 @@ static bool suits_guest(const struct bzs_config *config, const struct bzs_config
          "the database has no log"},
     };
     for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
-        const struct bzs_config_place said = bzs_config_place_of(config, rules[i].name, place);
+        const struct bzs_config_place location = bzs_config_place_of(config, rules[i].name, place);
         if (rules[i].is_refused && bzs_config_guest_names(config, rules[i].name))
-            return bzs_config_refuse(&said, "'%s' cannot be set: %s", rules[i].name, rules[i].why);
+            return bzs_config_refuse(&location, "'%s' cannot be set: %s", rules[i].name, rules[i].why);
     }
     return config->renamed_count == 0 ||
            bzs_config_refuse(place, "'rename-command' would hold for all servers of the process; use 'user'");
@@ -100,6 +100,7 @@ static bool close_unnamed_port(struct bzs_config *config, const struct bzs_confi
 
 bool bzs_config_guest_read(struct bzs_config *config, const char *text, struct bzs_config_error *error_out) {
     const struct bzs_config_place place = {.source = "settings", .error = error_out};
-    return take_defaults(config, &place) && parse_copy(config, &place, text) && suits_guest(config, &place) &&
-           close_unnamed_port(config, &place) && bzs_config_complete(config, &place);
+    return take_defaults(config, &place) && parse_copy(config, &place, text) &&
+           validate_embedded(config, &place) && close_unnamed_port(config, &place) &&
+           bzs_config_complete(config, &place);
 }

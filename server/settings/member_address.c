@@ -18,7 +18,7 @@ bool bzs_host_is_loopback(const char *host) {
            (bzs_host_family(host) == AF_INET && strncmp(host, "127.", 4) == 0);
 }
 
-static bool settle_ipv6(char *host) {
+static bool normalize_ipv6(char *host) {
     struct in6_addr bytes;
     return inet_pton(AF_INET6, host, &bytes) == 1 && !IN6_IS_ADDR_UNSPECIFIED(&bytes) &&
            inet_ntop(AF_INET6, &bytes, host, INET6_ADDRSTRLEN) != NULL;
@@ -28,7 +28,7 @@ static bool settle_ipv6(char *host) {
  * Normalizes a name or an IPv4 address. "7001" and "10.1" are refused, because the resolver would read them
  * as addresses.
  */
-static bool settle_name_or_ipv4(char *host) {
+static bool normalize_name_or_ipv4(char *host) {
     for (char *c = host; *c != '\0'; c++)
         *c = *c >= 'A' && *c <= 'Z' ? (char)(*c - 'A' + 'a') : *c;
     if (host[strspn(host, "0123456789.")] == '\0')
@@ -58,7 +58,7 @@ bool bzs_member_address_parse(const char *text, struct bzs_member_address *addre
     const char *rest = read_port(host + size + is_ipv6, ':', &address_out->port);
     rest = read_port(rest, '@', &address_out->group_port);
     return *rest == '\0' &&
-           (is_ipv6 ? settle_ipv6(address_out->host) : settle_name_or_ipv4(address_out->host));
+           (is_ipv6 ? normalize_ipv6(address_out->host) : normalize_name_or_ipv4(address_out->host));
 }
 
 void bzs_member_address_show(const struct bzs_member_address *address, char text_out[BZS_ADDRESS_TEXT_SIZE]) {

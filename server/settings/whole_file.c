@@ -45,7 +45,7 @@ static void sync_folder(const char *path) {
     close(fd);
 }
 
-static bool take_mode(int fd, const char *path) {
+static bool copy_mode(int fd, const char *path) {
     struct stat status;
     if (stat(path, &status) != 0)
         return errno == ENOENT;
@@ -58,7 +58,7 @@ static bool take_mode(int fd, const char *path) {
 static int fill(int fd, const char *path, bzs_file_writer *writer, void *user) {
     char buffer[BUFSIZ];
     int error = 0;
-    FILE *out = take_mode(fd, path) ? fdopen(fd, "w") : NULL;
+    FILE *out = copy_mode(fd, path) ? fdopen(fd, "w") : NULL;
     if (out == NULL) {
         error = errno;
         close(fd);
@@ -74,17 +74,17 @@ static int fill(int fd, const char *path, bzs_file_writer *writer, void *user) {
 }
 
 int bzs_whole_file_replace(const char *name, bzs_file_writer *writer, void *user) {
-    char beside[BZS_CONFIG_VALUE_SIZE], resolved[PATH_MAX];
+    char temporary[BZS_CONFIG_VALUE_SIZE], resolved[PATH_MAX];
     const char *path = realpath(name, resolved) != NULL ? resolved : name;
     if (path == name && errno != ENOENT)
         return errno;
-    snprintf(beside, sizeof(beside), "%s.rewrite-%ld", path, (long)getpid());
-    int fd = open(beside, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+    snprintf(temporary, sizeof(temporary), "%s.rewrite-%ld", path, (long)getpid());
+    int fd = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
     int error = fd >= 0 ? fill(fd, path, writer, user) : errno;
-    if (error == 0 && rename(beside, path) != 0)
+    if (error == 0 && rename(temporary, path) != 0)
         error = errno;
     if (error != 0)
-        unlink(beside);
+        unlink(temporary);
     else
         sync_folder(path);
     return error;
