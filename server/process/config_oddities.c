@@ -15,7 +15,7 @@ static bool has_entry(const char *dir, const char *name) {
  * Warns if the directory has Redis data files but no database. The server does not load those files, so it
  * starts empty.
  */
-static void say_foreign_data(const struct bzs_config *config, const struct bzs_messages *messages) {
+static void warn_of_redis_data(const struct bzs_config *config, const struct bzs_messages *messages) {
     static const char *const settings[] = {"dbfilename", "appenddirname", "appendfilename"};
     if (config->dir == NULL || has_entry(config->dir, "MANIFEST"))
         return;
@@ -45,7 +45,7 @@ void bzs_config_say_oddities(const struct bzs_config *config, const struct bzs_m
         struct bzs_slice line = bzs_slice_next_line(&rest);
         bzs_say(messages, BZS_WARNING, "%.*s", (int)line.size, line.data);
     }
-    say_foreign_data(config, messages);
+    warn_of_redis_data(config, messages);
     if (bzs_config_inert_value(config, "maxmemory-clients") != NULL)
         bzs_say(messages, BZS_WARNING,
                 "'maxmemory-clients' has no effect: limit each client with 'client-output-buffer-limit' and "

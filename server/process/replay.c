@@ -21,7 +21,7 @@
 #include "session/suspend.h"
 
 /* The fixed time of a replay. It is not 0, because 0 is used for a time that is not set. */
-enum { STILL_MS = 1 };
+enum { FIXED_CLOCK_MS = 1 };
 
 struct bzs_replay {
     struct bzs_config config;
@@ -35,7 +35,7 @@ struct bzs_replay {
 
 static int64_t read_clock(void *user) {
     (void)user;
-    return STILL_MS;
+    return FIXED_CLOCK_MS;
 }
 
 static bool create_server(struct bzs_replay *replay) {
@@ -76,7 +76,7 @@ static bool create_session(struct bzs_replay *replay) {
     worker->loading = false;
     worker->has_fixed_time = true;
     worker->replay_ms = bzs_clock_ms(CLOCK_REALTIME);
-    worker->now_ms = STILL_MS;
+    worker->now_ms = FIXED_CLOCK_MS;
     bzs_reply_init(&replay->reply);
     bzs_session_init(&replay->session, worker, &replay->reply, NULL);
     replay->has_session = true;
@@ -140,7 +140,7 @@ static void copy_error(const char *answer, size_t size, char error_out[BZS_REPLA
  * id TIME ms RETRYCOUNT n FORCE ...`. XCLAIM does not accept a future time, and in a replay every time is in
  * the future, so this sets the delivery time afterwards. Returns false if memory ran out.
  */
-static bool date_delivery(blitzdb *db, const struct bzs_slice *argv, size_t argc) {
+static bool set_delivery_time(blitzdb *db, const struct bzs_slice *argv, size_t argc) {
     blitzdb_stream_span span = {.struct_size = sizeof span, .flags = BLITZDB_STREAM_UP_TO};
     int64_t time_ms = 0, deliveries = 0;
     uint64_t count = 0;
@@ -168,7 +168,7 @@ enum bzs_replay_result bzs_replay_run(struct bzs_replay *replay, const struct bz
     bzs_session_run(&replay->session, argv, argc);
     bzs_account_close(&replay->session); /* The arguments are only borrowed. */
     size_t answered = bzs_reply_pending(reply);
-    if (answered == 0 || reply->failed || !date_delivery(replay->session.db, argv, argc)) {
+    if (answered == 0 || reply->failed || !set_delivery_time(replay->session.db, argv, argc)) {
         result = BZS_REPLAY_NO_MEMORY;
     } else if (reply->data[reply->sent] == '-') {
         copy_error(reply->data + reply->sent, answered, error_out);

@@ -38,15 +38,15 @@ struct blitzdb_server {
  */
 static _Thread_local struct bzs_config_error *last_warning;
 
-static void hear(void *user, enum bzs_message_level level, const char *text) {
+static void on_log(void *user, enum bzs_message_level level, const char *text) {
     const blitzdb_serve_options *options = user;
-    int told = level == BZS_WARNING ? BLITZDB_LOG_WARNING
-               : level < BZS_NOTICE ? BLITZDB_LOG_DEBUG
-                                    : BLITZDB_LOG_INFO;
+    int log_level = level == BZS_WARNING ? BLITZDB_LOG_WARNING
+                    : level < BZS_NOTICE ? BLITZDB_LOG_DEBUG
+                                         : BLITZDB_LOG_INFO;
     if (level == BZS_WARNING && last_warning != NULL)
         snprintf(last_warning->text, sizeof(last_warning->text), "%s", text);
     if (options->log != NULL)
-        options->log(options->log_user, told, "server", text);
+        options->log(options->log_user, log_level, "server", text);
 }
 
 /**
@@ -71,7 +71,7 @@ static blitzdb_status start(blitzdb_server *server) {
                  server->config.logfile, strerror(errno));
         return BLITZDB_IO;
     }
-    server->messages.hear = hear;
+    server->messages.hear = on_log;
     server->messages.user = &server->options;
     enum bzs_instance_result result =
         bzs_instance_open(&server->instance, &server->config, &server->messages);
