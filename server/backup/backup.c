@@ -171,7 +171,7 @@ static void stream(struct bzs_backup *backup) {
 }
 
 /** Counts and logs the outcome, and writes the reply that follows the chunks. */
-static void conclude(const struct bzs_backup *backup) {
+static void finish(const struct bzs_backup *backup) {
     struct bzs_server *server = backup->server;
     struct bzs_background *background = backup->background;
     const char *format = backup->encoder->name;
@@ -205,7 +205,7 @@ static void run(struct bzs_job *job) {
     bzs_point_in_time_close(&backup->point);
     bzs_chunks_destroy(backup->chunks);
     report_memory(backup, 0);
-    conclude(backup);
+    finish(backup);
     backup->server->backups.running--;
     free(backup);
     bzs_background_complete(background);
@@ -213,11 +213,13 @@ static void run(struct bzs_job *job) {
 
 /** Returns the error reply if this client cannot have a backup, and otherwise NULL. */
 static const char *refusal_of(const struct bzs_call *call, const struct bzs_backup_encoder *encoder) {
-    enum { DISTURBING = BZS_MODE_SUBSCRIBED | BZS_MODE_MONITOR | BZS_MODE_REPLY_OFF | BZS_MODE_REPLY_SKIP };
+    enum {
+        INCOMPATIBLE_MODES = BZS_MODE_SUBSCRIBED | BZS_MODE_MONITOR | BZS_MODE_REPLY_OFF | BZS_MODE_REPLY_SKIP
+    };
     const struct bzs_session *session = call->session;
     if (encoder->add != NULL && !bzs_check_unknown_keys(session->user, call->command, call->argv, call->argc))
         return "NOPERM a backup holds all keys, so the user needs the permission to read them all (%R~*)";
-    if (!bzs_call_may_suspend(call) || (session->modes & DISTURBING) != 0)
+    if (!bzs_call_may_suspend(call) || (session->modes & INCOMPATIBLE_MODES) != 0)
         return "ERR a backup needs a connection of its own";
     return NULL;
 }

@@ -11,7 +11,7 @@ enum { HEAD_SIZE = 16 }; /* The room for the line that announces a bulk string. 
 struct chunk {
     struct bzs_background_part part;
     struct bzs_chunks *all;
-    bool is_lent; /**< The worker is sending this chunk. The mutex guards this field. */
+    bool is_sending; /**< The worker is sending this chunk. The mutex guards this field. */
     char bytes[HEAD_SIZE + BZS_CHUNK_SIZE + 2];
 };
 
@@ -54,9 +54,9 @@ char *bzs_chunks_acquire(struct bzs_chunks *chunks, int timeout_ms) {
     struct chunk *chunk = &chunks->list[chunks->next];
     int64_t until_ms = bzs_clock_ms(CLOCK_MONOTONIC) + timeout_ms;
     pthread_mutex_lock(&chunks->mutex);
-    while (chunk->is_lent && bzs_timed_wait(&chunks->released, &chunks->mutex, until_ms))
+    while (chunk->is_sending && bzs_timed_wait(&chunks->released, &chunks->mutex, until_ms))
         continue;
-    bool is_free = !chunk->is_lent;
+    bool is_free = !chunk->is_sending;
     pthread_mutex_unlock(&chunks->mutex);
     return is_free ? chunk->bytes + HEAD_SIZE : NULL;
 }
@@ -65,7 +65,7 @@ static void release(void *part) {
     struct chunk *chunk = BZS_LINK_OWNER(part, struct chunk, part);
     struct bzs_chunks *chunks = chunk->all;
     pthread_mutex_lock(&chunks->mutex);
-    chunk->is_lent = false;
+    chunk->is_sending = false;
     pthread_cond_signal(&chunks->released);
     drop_reference_and_unlock(chunks);
 }
@@ -89,8 +89,8 @@ void bzs_chunks_send(struct bzs_chunks *chunks, struct bzs_background *backgroun
     chunk->part = (struct bzs_background_part){
         .bytes = is_bulk ? frame(data, size) : (struct bzs_slice){data, size}, .release = release};
     pthread_mutex_lock(&chunks->mutex);
-    assert(!chunk->is_lent);
-    chunk->is_lent = true;
+    assert(!chunk->is_sending);
+    chunk->is_sending = true;
     chunks->references++;
     pthread_mutex_unlock(&chunks->mutex);
     bzs_background_send_part(background, &chunk->part);

@@ -86,17 +86,17 @@ void bzs_cpu_budget_count_work(struct bzs_cpu_budget *budget, int64_t cpu_ns) {
 }
 
 /** Returns the processor time that a pause makes up for. */
-static int64_t made_up_ns(const struct bzs_cpu_budget *budget, int64_t paused_ns) {
+static int64_t pause_credit_ns(const struct bzs_cpu_budget *budget, int64_t paused_ns) {
     assert(budget->share_percent < 100);
     return paused_ns * budget->share_percent / (100 - budget->share_percent);
 }
 
 bool bzs_cpu_budget_needs_pause(const struct bzs_cpu_budget *budget) {
-    return budget->share_percent < 100 && budget->excess_ns >= made_up_ns(budget, PAUSE_NS);
+    return budget->share_percent < 100 && budget->excess_ns >= pause_credit_ns(budget, PAUSE_NS);
 }
 
 void bzs_cpu_budget_count_pause(struct bzs_cpu_budget *budget, int64_t paused_ns) {
-    budget->excess_ns -= made_up_ns(budget, paused_ns < PAUSE_NS ? paused_ns : PAUSE_NS);
+    budget->excess_ns -= pause_credit_ns(budget, paused_ns < PAUSE_NS ? paused_ns : PAUSE_NS);
 }
 
 void bzs_pace_init(struct bzs_pace *pace, struct bzs_server *server) {
