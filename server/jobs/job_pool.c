@@ -63,7 +63,7 @@ static struct bzs_job *next_job(struct bzs_job_pool *pool, struct bzs_job_queue 
 }
 
 static void serve(struct bzs_job_pool *pool, struct bzs_job_queue *queue) {
-    queue->vacancies--;
+    queue->pending_threads--;
     for (struct bzs_job *job; (job = next_job(pool, queue)) != NULL;) {
         dequeue(job);
         pthread_mutex_unlock(&pool->mutex);
@@ -77,10 +77,10 @@ static void serve(struct bzs_job_pool *pool, struct bzs_job_queue *queue) {
     pthread_cond_broadcast(&pool->drained);
 }
 
-static struct bzs_job_queue *find_vacancy(const struct bzs_job_priority *priority) {
+static struct bzs_job_queue *find_queue_awaiting_thread(const struct bzs_job_priority *priority) {
     struct bzs_job_queue *queues = priority->pool->queues;
     for (unsigned i = 0; i < BZS_JOB_CLASSES; i++)
-        if (queues[i].priority == priority && queues[i].vacancies > 0)
+        if (queues[i].priority == priority && queues[i].pending_threads > 0)
             return &queues[i];
     return NULL;
 }
@@ -94,7 +94,7 @@ static void *run(void *argument) {
         (void)setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + LOW_NICENESS);
     pthread_mutex_lock(&pool->mutex);
     while (!pool->is_closing) {
-        struct bzs_job_queue *queue = find_vacancy(priority);
+        struct bzs_job_queue *queue = find_queue_awaiting_thread(priority);
         if (queue != NULL)
             serve(pool, queue);
         else
@@ -115,7 +115,7 @@ static bool borrow_thread(struct bzs_job_pool *pool, struct bzs_job_queue *queue
     else
         return false;
     queue->thread_count++;
-    queue->vacancies++;
+    queue->pending_threads++;
     pthread_cond_signal(&priority->borrowed);
     return true;
 }

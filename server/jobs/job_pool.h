@@ -77,9 +77,9 @@ struct bzs_job_pool {
         pthread_cond_t changed;
         struct bzs_job_priority *priority;
         unsigned limit;
-        size_t job_count;      /**< The jobs that are queued or running. */
-        unsigned thread_count; /**< The threads that the class has borrowed. */
-        unsigned vacancies;    /**< The borrowed threads that have not begun to serve the queue. */
+        size_t job_count;         /**< The jobs that are queued or running. */
+        unsigned thread_count;    /**< The threads that the class has borrowed. */
+        unsigned pending_threads; /**< The borrowed threads that have not begun to serve the queue. */
         bool is_reserved;
         _Atomic bool is_stopping;
     } queues[BZS_JOB_CLASSES];

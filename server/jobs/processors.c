@@ -22,7 +22,7 @@ static int read_numbers(const char *folder, const char *name, long long numbers_
 }
 
 /** Returns the quota of one cgroup in processors, rounded up, or UINT_MAX if it has none. */
-static unsigned granted_by(const char *folder) {
+static unsigned cpu_quota_of(const char *folder) {
     long long numbers[2] = {-1, 0}; /* the quota and the period, in microseconds */
     long long period[2] = {0, 0};
     if (read_numbers(folder, "cpu.max", numbers) < 2 &&
@@ -38,12 +38,12 @@ static unsigned granted_by(const char *folder) {
  * Returns the smallest quota of a cgroup and its ancestors. In a container the mount may begin at the
  * container's own cgroup, in which case the longer paths do not exist.
  */
-static unsigned granted_up_from(char *folder, size_t mount_size) {
-    unsigned least = granted_by(folder);
+static unsigned lowest_quota_on_path(char *folder, size_t mount_size) {
+    unsigned least = cpu_quota_of(folder);
     while (strlen(folder) > mount_size) {
         *strrchr(folder, '/') = '\0';
-        unsigned granted = granted_by(folder);
-        least = granted < least ? granted : least;
+        unsigned folder_quota = cpu_quota_of(folder);
+        least = folder_quota < least ? folder_quota : least;
     }
     return least;
 }
@@ -62,7 +62,7 @@ static bool has_cpu(const char *controllers) {
  * Returns the smallest quota of the process's cgroups. Each line is "NUMBER:CONTROLLERS:PATH", and
  * CONTROLLERS is empty in cgroup version 2.
  */
-static unsigned granted_by_cgroups(const char *root) {
+static unsigned cgroup_cpu_quota(const char *root) {
     char line[PATH_SIZE], folder[PATH_SIZE];
     unsigned least = UINT_MAX;
     snprintf(line, sizeof(line), "%s/proc/self/cgroup", root);
@@ -78,8 +78,8 @@ static unsigned granted_by_cgroups(const char *root) {
                                   controllers[0] != '\0' ? "/cpu" : "");
         int size = snprintf(folder + mount_size, sizeof(folder) - (size_t)mount_size, "%s", cgroup);
         if ((size_t)(mount_size + size) < sizeof(folder)) {
-            unsigned granted = granted_up_from(folder, (size_t)mount_size);
-            least = granted < least ? granted : least;
+            unsigned folder_quota = lowest_quota_on_path(folder, (size_t)mount_size);
+            least = folder_quota < least ? folder_quota : least;
         }
     }
     if (file != NULL)
@@ -92,6 +92,6 @@ unsigned bzs_processors(const char *root) {
     bool is_known =
         sched_getaffinity(0, sizeof(allowed), &allowed) == 0; /* This call fails above 1024 processors. */
     long count = is_known ? CPU_COUNT(&allowed) : sysconf(_SC_NPROCESSORS_ONLN);
-    unsigned granted = granted_by_cgroups(root);
-    return count < 1 ? 1 : (unsigned long)count < granted ? (unsigned)count : granted;
+    unsigned folder_quota = cgroup_cpu_quota(root);
+    return count < 1 ? 1 : (unsigned long)count < folder_quota ? (unsigned)count : folder_quota;
 }
