@@ -20,11 +20,11 @@ static const struct skipped {
 } skipped[] = {
     {ENCODING_MODULE, "LM", "key of a module"},
     {ENCODING_ARRAY, "A", "key of type array"},
-    {BZS_RDB_MARK_MODULE, "LM", "state of a module"},
-    {BZS_RDB_MARK_SLOT, "LLL", NULL},
-    {BZS_RDB_MARK_IDLE_TIME, "L", NULL},
-    {BZS_RDB_MARK_FREQUENCY, "1", NULL},
-    {BZS_RDB_MARK_KEY_COUNTS, "LL", NULL},
+    {BZS_RDB_OPCODE_MODULE_AUX, "LM", "state of a module"},
+    {BZS_RDB_OPCODE_SLOT_INFO, "LLL", NULL},
+    {BZS_RDB_OPCODE_IDLE, "L", NULL},
+    {BZS_RDB_OPCODE_FREQ, "1", NULL},
+    {BZS_RDB_OPCODE_RESIZEDB, "LL", NULL},
 };
 
 /**
@@ -122,7 +122,7 @@ static void take_key(struct bzs_rdb_file *file, unsigned encoding) {
  * Reads an auxiliary field. The field ::BZS_RDB_LEFT_OUT, which names data that the writer has left out, is
  * reported like an unsupported record.
  */
-static void take_property(struct bzs_rdb_file *file) {
+static void take_aux_field(struct bzs_rdb_file *file) {
     struct bzs_slice name = bzs_rdb_take_string(&file->cursor, &file->key_scratch);
     struct bzs_slice value = bzs_rdb_take_string(&file->cursor, &file->spare_scratch);
     int64_t keyspace = 0;
@@ -139,17 +139,17 @@ static void take_property(struct bzs_rdb_file *file) {
 
 static void take_record(struct bzs_rdb_file *file, unsigned kind) {
     struct bzs_rdb_cursor *cursor = &file->cursor;
-    if (kind == BZS_RDB_MARK_KEYSPACE) {
+    if (kind == BZS_RDB_OPCODE_SELECTDB) {
         uint64_t keyspace = bzs_rdb_take_length(cursor);
         bzs_rdb_require(cursor, keyspace <= INT32_MAX);
         file->keyspace = (unsigned)keyspace;
-    } else if (kind == BZS_RDB_MARK_EXPIRY_MS || kind == BZS_RDB_MARK_EXPIRY_S) {
-        int64_t time_ms = kind == BZS_RDB_MARK_EXPIRY_MS
+    } else if (kind == BZS_RDB_OPCODE_EXPIRETIME_MS || kind == BZS_RDB_OPCODE_EXPIRETIME) {
+        int64_t time_ms = kind == BZS_RDB_OPCODE_EXPIRETIME_MS
                               ? (int64_t)bzs_rdb_take_number(cursor, 8)
                               : INT64_C(1000) * (int32_t)bzs_rdb_take_number(cursor, 4);
         file->expire_at_ms = time_ms > 0 ? time_ms : 1;
-    } else if (kind == BZS_RDB_MARK_PROPERTY) {
-        take_property(file);
+    } else if (kind == BZS_RDB_OPCODE_AUX) {
+        take_aux_field(file);
     } else if (kind == BZS_RDB_LIBRARY) {
         file->library = bzs_rdb_take_string(cursor, &file->spare_scratch);
     } else if (kind <= ENCODING_ARRAY) {
@@ -178,7 +178,7 @@ bool bzs_rdb_file_next(struct bzs_rdb_file *file) {
     while (bzs_rdb_is_good(&file->cursor) && !file->has_key && file->foreign == NULL &&
            file->library.data == NULL) {
         unsigned kind = (unsigned)bzs_rdb_take_number(&file->cursor, 1);
-        if (kind == BZS_RDB_MARK_END) {
+        if (kind == BZS_RDB_OPCODE_EOF) {
             take_checksum(file);
             return false;
         }

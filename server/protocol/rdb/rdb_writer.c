@@ -48,8 +48,8 @@ static int put_bytes(void *user, const void *data, size_t size) {
     return !is_good(writer);
 }
 
-static void put_mark(struct bzs_rdb_writer *writer, uint8_t mark) {
-    (void)put_bytes(writer, &mark, 1);
+static void put_opcode(struct bzs_rdb_writer *writer, uint8_t opcode) {
+    (void)put_bytes(writer, &opcode, 1);
 }
 
 static void put_length(struct bzs_rdb_writer *writer, uint64_t length) {
@@ -64,8 +64,8 @@ static void put_string(struct bzs_rdb_writer *writer, const char *data, size_t s
     (void)put_bytes(writer, data, size);
 }
 
-static bool put_property(struct bzs_rdb_writer *writer, const char *name, const char *value) {
-    put_mark(writer, BZS_RDB_MARK_PROPERTY);
+static bool put_aux_field(struct bzs_rdb_writer *writer, const char *name, const char *value) {
+    put_opcode(writer, BZS_RDB_OPCODE_AUX);
     put_string(writer, name, strlen(name));
     put_string(writer, value, strlen(value));
     return is_good(writer);
@@ -75,12 +75,12 @@ bool bzs_rdb_writer_begin(struct bzs_rdb_writer *writer, int64_t time_ms) {
     char seconds[24];
     (void)snprintf(seconds, sizeof seconds, "%" PRId64, time_ms / 1000);
     (void)put_bytes(writer, targets[writer->target].header, BZS_RDB_HEADER_SIZE);
-    return put_property(writer, "blitzdb-ver", BLITZDB_VERSION_TEXT) &&
-           put_property(writer, "ctime", seconds);
+    return put_aux_field(writer, "blitzdb-ver", BLITZDB_VERSION_TEXT) &&
+           put_aux_field(writer, "ctime", seconds);
 }
 
 static void select_keyspace(struct bzs_rdb_writer *writer, unsigned keyspace) {
-    put_mark(writer, BZS_RDB_MARK_KEYSPACE);
+    put_opcode(writer, BZS_RDB_OPCODE_SELECTDB);
     put_length(writer, keyspace);
     writer->has_keyspace = true;
     writer->keyspace = keyspace;
@@ -108,13 +108,13 @@ bool bzs_rdb_writer_add_key(struct bzs_rdb_writer *writer, unsigned keyspace, co
 
 bool bzs_rdb_writer_add_library(struct bzs_rdb_writer *writer, struct bzs_slice code) {
     assert(bzs_rdb_target_has_functions(writer->target));
-    put_mark(writer, BZS_RDB_LIBRARY);
+    put_opcode(writer, BZS_RDB_LIBRARY);
     put_string(writer, code.data, code.size);
     return is_good(writer);
 }
 
 bool bzs_rdb_writer_add_left_out(struct bzs_rdb_writer *writer, const char *what) {
-    return put_property(writer, BZS_RDB_LEFT_OUT, what);
+    return put_aux_field(writer, BZS_RDB_LEFT_OUT, what);
 }
 
 bool bzs_rdb_writer_end(struct bzs_rdb_writer *writer) {
@@ -122,7 +122,7 @@ bool bzs_rdb_writer_end(struct bzs_rdb_writer *writer) {
     for (unsigned i = 0; i < BZS_RDB_LOSS_COUNT; i++)
         if (writer->losses[i] > 0)
             (void)bzs_rdb_writer_add_left_out(writer, bzs_rdb_loss_names[i]);
-    put_mark(writer, BZS_RDB_MARK_END);
+    put_opcode(writer, BZS_RDB_OPCODE_EOF);
     bzs_put_u64(crc, writer->crc);
     return put_bytes(writer, crc, sizeof crc) == 0;
 }
