@@ -62,7 +62,7 @@ static size_t slot_of(uint64_t word, size_t size) {
     return (size_t)((word + size) * 0x9e3779b97f4a7c15 >> (64 - SLOT_BITS));
 }
 
-static bool is_of_letters(const char *name) {
+static bool has_only_letters(const char *name) {
     return name[strspn(name, "abcdefghijklmnopqrstuvwxyz")] == '\0';
 }
 
@@ -90,7 +90,7 @@ static void add_slot(const struct bzs_command *command, const char *name) {
     size_t slot = slot_of(word, size);
     while (catalog.slots[slot].command != NULL)
         slot = (slot + 1) % SLOT_COUNT;
-    bool is_exact = size <= WORD_SIZE && is_of_letters(name);
+    bool is_exact = size <= WORD_SIZE && has_only_letters(name);
     catalog.slots[slot] = (struct slot){command, name, word, (uint32_t)size, is_exact};
 }
 
@@ -145,9 +145,9 @@ static void fill_slots(void) {
 
 /** Removes one command from the list. */
 static void forget(size_t index) {
-    size_t behind = --catalog.count - index;
-    memmove(&catalog.list[index], &catalog.list[index + 1], behind * sizeof(catalog.list[0]));
-    memmove(&catalog.names[index], &catalog.names[index + 1], behind * sizeof(catalog.names[0]));
+    size_t following = --catalog.count - index;
+    memmove(&catalog.list[index], &catalog.list[index + 1], following * sizeof(catalog.list[0]));
+    memmove(&catalog.names[index], &catalog.names[index + 1], following * sizeof(catalog.names[0]));
 }
 
 const char *bzs_command_rename(const char *from, const char *to) {
