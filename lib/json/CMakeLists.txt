@@ -3,9 +3,9 @@ target_sources(
     blitzdb_internal
     PRIVATE format.c
             node.c
-            numeral.c
+            number_text.c
             escape.c
-            repeats.c
+            duplicates.c
             parser.c
             printer.c
             path_regex.c

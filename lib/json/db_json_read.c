@@ -203,7 +203,7 @@ static blitzdb_status print_path(struct read *read, const struct bzd_json_path *
     return status;
 }
 
-static bool is_repeated_path(const blitzdb_element paths[], size_t index) {
+static bool is_duplicate_path(const blitzdb_element paths[], size_t index) {
     enum { COMPARED_MAX = 256 }; /* This keeps a call with very many paths from taking quadratic time. */
     for (size_t i = 0; i < index && i < COMPARED_MAX; i++)
         if (bzd_slice_equal(bzd_element_name(&paths[i]), bzd_element_name(&paths[index])))
@@ -225,7 +225,7 @@ static blitzdb_status print_paths(struct read *read, blitzdb_json_error *error_o
     for (; read->index < count; read->index++) {
         const struct bzd_slice text = bzd_element_name(&paths[read->index]);
         struct bzd_json_path path;
-        if (is_repeated_path(paths, read->index))
+        if (is_duplicate_path(paths, read->index))
             continue;
         blitzdb_status status = bzd_json_path_init(&path, read->text.env, text, error_out);
         if (status != BLITZDB_OK)

@@ -3,7 +3,7 @@
 #include "collections/request.h"
 #include "table/table_lookup.h"
 #include "json/arguments.h"
-#include "json/numeral.h"
+#include "json/number_text.h"
 #include "json/text.h"
 #include "json/update.h"
 
@@ -54,7 +54,7 @@ static void deliver(const struct caller *caller, blitzdb_json_fn see, void *user
     const size_t count = caller->targets.size / sizeof *targets;
     for (size_t i = 0; i < count; i++) {
         const struct bzd_json_target *target = &targets[i];
-        char numeral[BZD_JSON_NUMERAL_MAX];
+        char number_text[BZD_JSON_NUMBER_TEXT_MAX];
         blitzdb_json_value value = bzd_json_describe(&target->node);
         value.result = target->result;
         value.index = i;
@@ -64,8 +64,8 @@ static void deliver(const struct caller *caller, blitzdb_json_fn see, void *user
             value.data = (const char *)caller->texts.data + target->text_offset;
             value.size = target->text_size;
         } else if (bzd_json_is_number(&target->node)) {
-            value.data = numeral;
-            value.size = bzd_json_numeral_encode(&target->node, numeral);
+            value.data = number_text;
+            value.size = bzd_json_number_text_encode(&target->node, number_text);
         }
         if (see(user, &value) != 0)
             return;

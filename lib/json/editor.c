@@ -5,7 +5,7 @@ void bzd_json_editor_begin(struct bzd_json_editor *editor, struct bzd_editing *e
     editor->editing = editing;
     editor->status = BLITZDB_OK;
     editor->work = editor->shrunk = editor->row = (struct bzd_buffer){.env = env};
-    editor->held.kind = 0;
+    editor->pending.kind = 0;
     editor->next_run = 0;
 }
 
@@ -15,16 +15,16 @@ bool bzd_json_editor_note(struct bzd_json_editor *editor, blitzdb_status status)
     return editor->status == BLITZDB_OK;
 }
 
-static void apply_held(struct bzd_json_editor *editor, bool is_last) {
-    if (editor->held.kind != 0 && editor->status == BLITZDB_OK)
-        editor->status = bzd_value_can_apply(&editor->editing->value, &editor->held, NULL)
-                             ? bzd_editing_apply(editor->editing, &editor->held, NULL, is_last)
+static void apply_pending(struct bzd_json_editor *editor, bool is_last) {
+    if (editor->pending.kind != 0 && editor->status == BLITZDB_OK)
+        editor->status = bzd_value_can_apply(&editor->editing->value, &editor->pending, NULL)
+                             ? bzd_editing_apply(editor->editing, &editor->pending, NULL, is_last)
                              : BLITZDB_DAMAGED_VALUE;
-    editor->held.kind = 0;
+    editor->pending.kind = 0;
 }
 
 blitzdb_status bzd_json_editor_end(struct bzd_json_editor *editor) {
-    apply_held(editor, true);
+    apply_pending(editor, true);
     bzd_free(editor->work.env, editor->work.data);
     bzd_free(editor->work.env, editor->shrunk.data);
     bzd_free(editor->work.env, editor->row.data);
@@ -32,7 +32,7 @@ blitzdb_status bzd_json_editor_end(struct bzd_json_editor *editor) {
 }
 
 const struct bzd_tree *bzd_json_editor_tree(struct bzd_json_editor *editor) {
-    apply_held(editor, false);
+    apply_pending(editor, false);
     return editor->editing->value.trees;
 }
 
@@ -81,26 +81,26 @@ void bzd_json_editor_close(struct bzd_json_editor *editor, size_t offset, unsign
     close_in(editor, &editor->work, offset, kind);
 }
 
-uint8_t *bzd_json_editor_hold(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank,
-                              const struct bzd_json_row *row) {
+uint8_t *bzd_json_editor_defer(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank,
+                               const struct bzd_json_row *row) {
     const size_t size_max = 2 * BZD_VARINT_MAX + row->body.size;
-    apply_held(editor, false);
+    apply_pending(editor, false);
     if (!bzd_json_editor_note(editor, size_max <= BLITZDB_SIZE_MAX
                                           ? bzd_buffer_reserve(&editor->row, size_max)
                                           : BLITZDB_TOO_LARGE))
         return NULL;
     uint8_t *to = bzd_put_varint(bzd_put_varint(editor->row.data, row->run), row->number);
-    editor->held = (struct bzd_edit){
+    editor->pending = (struct bzd_edit){
         .kind = kind,
         .rank = rank,
         .element = {.data = editor->row.data, .size = (size_t)(to - editor->row.data) + row->body.size}};
     return to;
 }
 
-/** Holds an edit that writes a row unchanged, without moving any part of it to a run. */
+/** Defers an edit that writes a row unchanged, without moving any part of it to a run. */
 static void put_row(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank,
                     const struct bzd_json_row *row) {
-    uint8_t *to = bzd_json_editor_hold(editor, kind, rank, row);
+    uint8_t *to = bzd_json_editor_defer(editor, kind, rank, row);
     if (to != NULL)
         memcpy(to, row->body.data, row->body.size);
 }
@@ -222,8 +222,8 @@ void bzd_json_editor_store(struct bzd_json_editor *editor, enum bzd_edit_kind ki
 void bzd_json_editor_cut(struct bzd_json_editor *editor, uint64_t begin, uint64_t end) {
     if (begin >= end)
         return;
-    apply_held(editor, false);
-    editor->held = (struct bzd_edit){.kind = BZD_EDIT_CUT, .rank = begin, .count = end - begin};
+    apply_pending(editor, false);
+    editor->pending = (struct bzd_edit){.kind = BZD_EDIT_CUT, .rank = begin, .count = end - begin};
 }
 
 static blitzdb_status list_run(void *runs, struct bzd_slice name, const struct bzd_json_node *node) {

@@ -4,8 +4,8 @@
  * values that they replace.
  *
  * A new value is written to the end of `work`, where it may be large and may refer to existing runs. Storing
- * it moves its large parts to new runs. The latest edit is *held*, which means that it is not applied yet, so
- * that a call which makes only one edit can apply it in place. The first failure is kept in `status`, and
+ * it moves its large parts to new runs. The latest edit is *pending*, which means that it is not applied yet,
+ * so that a call which makes only one edit can apply it in place. The first failure is kept in `status`, and
  * makes all later calls do nothing.
  *
  * A *run* is the series of rows that holds the contents of a large value (json/format.h).
@@ -21,8 +21,8 @@ struct bzd_json_editor {
     blitzdb_status status;
     struct bzd_buffer work;
     struct bzd_buffer shrunk; /**< values whose large parts have been moved to runs */
-    struct bzd_buffer row;    /**< the row of the held edit */
-    struct bzd_edit held;     /**< Its kind is 0 if no edit is held. */
+    struct bzd_buffer row;    /**< the row of the pending edit */
+    struct bzd_edit pending;  /**< Its kind is 0 if no edit is pending. */
     uint64_t next_run;        /**< 0 until a run is needed */
 };
 
@@ -30,7 +30,7 @@ struct bzd_json_editor {
 void bzd_json_editor_begin(struct bzd_json_editor *editor, struct bzd_editing *editing,
                            const blitzdb_env *env);
 /**
- * Applies the held edit, frees the buffers and returns the status. The edit may be made in place, so the
+ * Applies the pending edit, frees the buffers and returns the status. The edit may be made in place, so the
  * caller must not fail after this function has succeeded.
  */
 blitzdb_status bzd_json_editor_end(struct bzd_json_editor *editor);
@@ -58,8 +58,8 @@ void bzd_json_editor_store(struct bzd_json_editor *editor, enum bzd_edit_kind ki
  * used. The caller must write the body to the returned address before the next call. Returns NULL after a
  * failure.
  */
-uint8_t *bzd_json_editor_hold(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank,
-                              const struct bzd_json_row *row);
+uint8_t *bzd_json_editor_defer(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank,
+                               const struct bzd_json_row *row);
 /** Removes the rows in the range [begin, end), but not the runs to which they refer. */
 void bzd_json_editor_cut(struct bzd_json_editor *editor, uint64_t begin, uint64_t end);
 /** Removes the runs to which a value or anything in it refers. */

@@ -4,9 +4,9 @@
  * returns the position after its last byte, or NULL after it has recorded a failure.
  */
 #include "base/struct_size.h"
+#include "json/duplicates.h"
 #include "json/escape.h"
-#include "json/numeral.h"
-#include "json/repeats.h"
+#include "json/number_text.h"
 #include "json/text.h"
 
 /** While it packs, the parser keeps room for the rest of the text and this many more bytes. */
@@ -40,8 +40,8 @@ struct names {
     size_t begin; /**< the offset of its first member */
     size_t count;
     uint64_t filter[8]; /**< a Bloom filter with one cheap hash */
-    bool may_repeat;
-    enum { NEXT_NAME, NEXT_VALUE, NEXT_SIGN } next; /**< the token at which the fast path stopped */
+    bool may_have_duplicates;
+    enum { NEXT_NAME, NEXT_VALUE, NEXT_DELIMITER } next; /**< the token at which the fast path stopped */
 };
 
 static const uint8_t *read_value(struct parser *parser, const uint8_t *at);
@@ -60,8 +60,8 @@ static inline const uint8_t *skip_blanks(const struct parser *parser, const uint
     return at;
 }
 
-static inline bool is_at(const struct parser *parser, const uint8_t *at, char sign) {
-    return at < parser->end && *at == (uint8_t)sign;
+static inline bool is_at(const struct parser *parser, const uint8_t *at, char character) {
+    return at < parser->end && *at == (uint8_t)character;
 }
 
 /** Returns where to pack the token at `at`, or NULL if there is no memory. */
@@ -154,7 +154,7 @@ __attribute__((noinline)) static const uint8_t *read_scalar(struct parser *parse
         scalar.integer = *at == 't';
     } else {
         const bool may_be_number = is_number || (is_lenient && ((*at | 0x20) == 'i' || (*at | 0x20) == 'n'));
-        size = may_be_number ? bzd_json_numeral_decode(bzd_slice_of(at, left), is_lenient, &scalar) : 0;
+        size = may_be_number ? bzd_json_number_text_decode(bzd_slice_of(at, left), is_lenient, &scalar) : 0;
         if (size == 0)
             return refuse(parser, is_number ? BLITZDB_JSON_BAD_NUMBER : BLITZDB_JSON_EXPECTED_VALUE, at);
     }
@@ -168,7 +168,7 @@ __attribute__((noinline)) static const uint8_t *read_scalar(struct parser *parse
 }
 
 /** Returns true if an earlier member of the object has the same name as the one that was just packed. */
-__attribute__((noinline)) static bool is_repeat(const struct parser *parser, const struct names *names) {
+__attribute__((noinline)) static bool is_duplicate(const struct parser *parser, const struct names *names) {
     struct bzd_json_node object = {.kind = BLITZDB_JSON_OBJECT,
                                    .data = parser->packed->data + names->begin,
                                    .size = (uint32_t)(parser->packed->size - names->begin)};
@@ -185,8 +185,8 @@ static inline uint32_t filter_bit(const uint8_t *name, size_t size) {
 static inline void note_name(const struct parser *parser, struct names *names) {
     const uint32_t bit = filter_bit(parser->string.data, parser->string.size);
     if (++names->count > FILTERED_MAX ||
-        ((names->filter[bit / 64] >> bit % 64 & 1) != 0 && is_repeat(parser, names)))
-        names->may_repeat = true;
+        ((names->filter[bit / 64] >> bit % 64 & 1) != 0 && is_duplicate(parser, names)))
+        names->may_have_duplicates = true;
     names->filter[bit / 64] |= (uint64_t)1 << bit % 64;
 }
 
@@ -271,7 +271,7 @@ __attribute__((noinline)) static const uint8_t *pack_simple_members(struct parse
             break;
         }
         if (*at != ',') {
-            names->next = NEXT_SIGN;
+            names->next = NEXT_DELIMITER;
             break;
         }
         for (at++; __builtin_expect(*at != '"', false) && at < limit && (*at == ' ' || *at == '\n');)
@@ -339,8 +339,8 @@ __attribute__((noinline)) static const uint8_t *read_container(struct parser *pa
     parser->depth--;
     if (at == NULL || packed == NULL)
         return at != NULL ? report(parser, BLITZDB_JSON_END, NULL, at, at + 1) : NULL;
-    if (names.may_repeat &&
-        (parser->status = bzd_json_drop_repeats(packed, names.begin, names.count)) != BLITZDB_OK)
+    if (names.may_have_duplicates &&
+        (parser->status = bzd_json_drop_duplicates(packed, names.begin, names.count)) != BLITZDB_OK)
         return NULL;
     uint8_t *content = packed->data + names.begin;
     packed->size = (size_t)(bzd_json_close(content - head_size, kind,

@@ -2,7 +2,7 @@
 
 #include "base/alloc.h"
 #include "base/number.h"
-#include "json/numeral.h"
+#include "json/number_text.h"
 #include "json/path_regex.h"
 
 /** The work that checking all regular expressions of one path may take. */
@@ -210,7 +210,7 @@ static bool compile_number(struct compiler *compiler, struct bzd_json_term *term
         at++;
     struct bzd_slice text = bzd_slice_of(compiler->at, (size_t)(at - compiler->at));
     struct bzd_json_node number;
-    if (text.size > 0 && bzd_json_numeral_decode(text, false, &number) == text.size &&
+    if (text.size > 0 && bzd_json_number_text_decode(text, false, &number) == text.size &&
         number.kind == BLITZDB_JSON_UNSIGNED) {
         term->kind = BZD_JSON_TERM_UNSIGNED;
         term->integer = number.integer;

@@ -1,6 +1,6 @@
 /* Writes values as JSON text, with the escapes and the layout that Redis uses. */
 #include "json/escape.h"
-#include "json/numeral.h"
+#include "json/number_text.h"
 #include "json/text.h"
 
 static void put_slowly(struct bzd_json_printer *printer, const void *data, size_t size) {
@@ -8,12 +8,12 @@ static void put_slowly(struct bzd_json_printer *printer, const void *data, size_
         printer->status = bzd_buffer_append(printer->text, data, size);
 }
 
-static inline void put_sign(struct bzd_json_printer *printer, char sign) {
+static inline void put_char(struct bzd_json_printer *printer, char character) {
     struct bzd_buffer *text = printer->text;
     if (text->size < text->capacity)
-        text->data[text->size++] = (uint8_t)sign;
+        text->data[text->size++] = (uint8_t)character;
     else
-        put_slowly(printer, &sign, 1);
+        put_slowly(printer, &character, 1);
 }
 
 static inline void put(struct bzd_json_printer *printer, const void *data, size_t size) {
@@ -62,20 +62,20 @@ static bool has_lines(const struct bzd_json_printer *printer) {
 }
 
 void bzd_json_print_open(struct bzd_json_printer *printer, char bracket) {
-    put_sign(printer, bracket);
+    put_char(printer, bracket);
     printer->level++;
     printer->is_first = true;
 }
 
 void bzd_json_print_child(struct bzd_json_printer *printer, struct bzd_slice name) {
     if (!printer->is_first)
-        put_sign(printer, ',');
+        put_char(printer, ',');
     printer->is_first = false;
     if (has_lines(printer))
         put_line(printer);
     if (name.data == NULL)
         return;
-    put_sign(printer, '"');
+    put_char(printer, '"');
     put_escaped(printer, name);
     put(printer, "\":", 2);
     put(printer, printer->style.space.data, printer->style.space.size);
@@ -86,15 +86,15 @@ void bzd_json_print_close(struct bzd_json_printer *printer, char bracket) {
     if (!printer->is_first && has_lines(printer))
         put_line(printer);
     printer->is_first = false;
-    put_sign(printer, bracket);
+    put_char(printer, bracket);
 }
 
 /**
  * Checks the limits before a child or a piece of a string is printed, and returns true if printing can
  * continue.
  */
-static bool may_go_on(struct bzd_json_printer *printer, const struct bzd_json_node *parent,
-                      uint64_t *rows_left) {
+static bool may_continue(struct bzd_json_printer *printer, const struct bzd_json_node *parent,
+                         uint64_t *rows_left) {
     if (printer->status == BLITZDB_OK && parent->run != 0 && --*rows_left == 0)
         printer->status = BLITZDB_DAMAGED_VALUE;
     if (printer->status == BLITZDB_OK && printer->text->size > INT32_MAX)
@@ -105,13 +105,13 @@ static bool may_go_on(struct bzd_json_printer *printer, const struct bzd_json_no
 static void put_string(struct bzd_json_printer *printer, const struct bzd_json_node *node,
                        uint64_t *rows_left) {
     struct bzd_slice piece = bzd_slice_of(node->data, node->size);
-    put_sign(printer, '"');
+    put_char(printer, '"');
     put_escaped(printer, piece);
     for (size_t offset = 0; node->run != 0 && (piece = bzd_json_piece(node, offset)).size > 0 &&
-                            may_go_on(printer, node, rows_left);
+                            may_continue(printer, node, rows_left);
          offset += piece.size)
         put_escaped(printer, piece);
-    put_sign(printer, '"');
+    put_char(printer, '"');
 }
 
 static void put_value(struct bzd_json_printer *printer, const struct bzd_json_node *node,
@@ -119,8 +119,8 @@ static void put_value(struct bzd_json_printer *printer, const struct bzd_json_no
     if (node->kind == BLITZDB_JSON_STRING) {
         put_string(printer, node, rows_left);
     } else if (bzd_json_is_number(node)) {
-        char numeral[BZD_JSON_NUMERAL_MAX];
-        put_slowly(printer, numeral, bzd_json_numeral_encode(node, numeral));
+        char number_text[BZD_JSON_NUMBER_TEXT_MAX];
+        put_slowly(printer, number_text, bzd_json_number_text_encode(node, number_text));
     } else if (!bzd_json_is_container(node)) {
         const char *word = node->kind == BLITZDB_JSON_NULL ? "null" : node->integer != 0 ? "true" : "false";
         put_slowly(printer, word, strlen(word));
@@ -130,7 +130,7 @@ static void put_value(struct bzd_json_printer *printer, const struct bzd_json_no
         struct bzd_slice name;
         bzd_json_print_open(printer, node->kind == BLITZDB_JSON_ARRAY ? '[' : '{');
         bzd_json_children_init(&children, node, 0);
-        while (bzd_json_next(&children, &name, &child) && may_go_on(printer, node, rows_left)) {
+        while (bzd_json_next(&children, &name, &child) && may_continue(printer, node, rows_left)) {
             bzd_json_print_child(printer, name);
             put_value(printer, &child, rows_left);
         }

@@ -96,11 +96,11 @@ bool bzd_json_is_unchanged(const struct bzd_json_node *old_root, const struct bz
                                        (uint32_t)bzd_tree_count(heap, after->tree->root), .count = 0};
     struct run_search search = {old_root, before, run_at(before->tree, end.old_rank - 1), 0, STEPS_MAX};
     struct row_gap gaps[2] = {{.tree = before->tree}, {.tree = after->tree}};
-    struct bzd_buffer stretches = {.env = env};
-    bool is_unchanged = bzd_shared_runs_find(before->tree, after->tree, &stretches) == BLITZDB_OK &&
-                        bzd_buffer_append(&stretches, &end, sizeof end) == BLITZDB_OK;
-    for (size_t at = 0; is_unchanged && at < stretches.size; at += sizeof end) {
-        const struct bzd_shared_run *shared = (const void *)(stretches.data + at);
+    struct bzd_buffer shared_runs = {.env = env};
+    bool is_unchanged = bzd_shared_runs_find(before->tree, after->tree, &shared_runs) == BLITZDB_OK &&
+                        bzd_buffer_append(&shared_runs, &end, sizeof end) == BLITZDB_OK;
+    for (size_t at = 0; is_unchanged && at < shared_runs.size; at += sizeof end) {
+        const struct bzd_shared_run *shared = (const void *)(shared_runs.data + at);
         gaps[0].end = shared->old_rank;
         gaps[1].end = shared->new_rank;
         trim_gaps(gaps, false);
@@ -109,6 +109,6 @@ bool bzd_json_is_unchanged(const struct bzd_json_node *old_root, const struct bz
         gaps[0].begin = shared->old_rank + shared->count;
         gaps[1].begin = shared->new_rank + shared->count;
     }
-    bzd_buffer_deinit(&stretches);
+    bzd_buffer_deinit(&shared_runs);
     return is_unchanged;
 }

@@ -38,7 +38,7 @@ static bool replace_directly(struct update *update, const struct bzd_json_match 
     const struct bzd_json_row row = {.body.size = body.size - old.size + value.size};
     if (row.body.size > BZD_JSON_INLINE_MAX)
         return false;
-    uint8_t *to = bzd_json_editor_hold(&update->editor, BZD_EDIT_REPLACE, 0, &row);
+    uint8_t *to = bzd_json_editor_defer(&update->editor, BZD_EDIT_REPLACE, 0, &row);
     if (to == NULL)
         return true;
     const size_t offset = node->address.offset;

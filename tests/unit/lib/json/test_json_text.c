@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "rng.h"
-#include "json/numeral.h"
+#include "json/number_text.h"
 #include "json/text.h"
 
 TestSuite(json_text, .timeout = 300);
@@ -185,11 +185,11 @@ Test(json_text, doubles_are_read_as_the_c_library_reads_them_and_printed_shortes
         const size_t size = (size_t)sprintf(text, "%.*e", (int)rng_below(&rng, 21), drawn);
         const double number = strtod(text, NULL);
         struct bzd_json_node node;
-        cr_assert(bzd_json_numeral_decode(bzd_slice_of(text, size), false, &node) == size &&
+        cr_assert(bzd_json_number_text_decode(bzd_slice_of(text, size), false, &node) == size &&
                       node.real == number,
                   "%s", text);
 
-        text[bzd_json_numeral_encode(&node, text)] = '\0';
+        text[bzd_json_number_text_encode(&node, text)] = '\0';
         const int precision = (int)strlen(digits_of(text, digits)) - 1;
         cr_assert(strtod(text, NULL) == number, "%s", text);
         (void)sprintf(text, "%.*e", precision, number);

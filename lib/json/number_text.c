@@ -2,7 +2,7 @@
  * Numbers of common magnitudes are converted with exact arithmetic on 128 bits. The others are left to the C
  * library, which is ten times slower.
  */
-#include "json/numeral.h"
+#include "json/number_text.h"
 
 #include <locale.h>
 #include <stdio.h>
@@ -139,7 +139,7 @@ __attribute__((noinline)) static size_t decode_leniently(struct bzd_slice text,
     return (size_t)(end - copy);
 }
 
-size_t bzd_json_numeral_decode(struct bzd_slice text, bool is_lenient, struct bzd_json_node *number_out) {
+size_t bzd_json_number_text_decode(struct bzd_slice text, bool is_lenient, struct bzd_json_node *number_out) {
     const size_t size = decode_strictly(text, number_out);
     if (is_lenient && (size == 0 || may_be_in_number(text.data, size, text.size)))
         return decode_leniently(text, number_out);
@@ -223,7 +223,7 @@ static size_t encode_positive(double number, char *text) {
     return size + bzd_format_integer(magnitude - 1, text + size);
 }
 
-size_t bzd_json_numeral_encode(const struct bzd_json_node *number, char text[BZD_JSON_NUMERAL_MAX]) {
+size_t bzd_json_number_text_encode(const struct bzd_json_node *number, char text[BZD_JSON_NUMBER_TEXT_MAX]) {
     if (number->kind == BLITZDB_JSON_INTEGER)
         return bzd_format_integer(number->integer, text);
     if (number->kind == BLITZDB_JSON_UNSIGNED)

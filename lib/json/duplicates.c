@@ -1,4 +1,4 @@
-#include "json/repeats.h"
+#include "json/duplicates.h"
 
 #include "base/alloc.h"
 
@@ -11,7 +11,7 @@ struct member {
  * Replaces the first member of each name with the last, and marks the later members as dropped. `order` holds
  * the hash and the index of each member, in sorted order. Returns true if a name is repeated.
  */
-static bool mark_repeats(struct member members[], uint64_t order[], size_t count) {
+static bool mark_duplicates(struct member members[], uint64_t order[], size_t count) {
     size_t distinct = 0; /* The members that stay are moved to the front of `order`. */
     for (size_t i = 0; i < count; i++) {
         struct member *member = &members[(uint32_t)order[i]];
@@ -40,7 +40,7 @@ static blitzdb_status rewrite(struct bzd_buffer *packed, size_t begin, const str
     return BLITZDB_OK;
 }
 
-blitzdb_status bzd_json_drop_repeats(struct bzd_buffer *packed, size_t begin, size_t count) {
+blitzdb_status bzd_json_drop_duplicates(struct bzd_buffer *packed, size_t begin, size_t count) {
     uint64_t *order = bzd_alloc(packed->env, count * (2 * sizeof *order + sizeof(struct member)));
     if (order == NULL)
         return BLITZDB_NO_MEMORY;
@@ -58,7 +58,7 @@ blitzdb_status bzd_json_drop_repeats(struct bzd_buffer *packed, size_t begin, si
     }
     bzd_json_sort(order, count, NULL, NULL);
     const blitzdb_status status =
-        mark_repeats(members, order, count) ? rewrite(packed, begin, members, count) : BLITZDB_OK;
+        mark_duplicates(members, order, count) ? rewrite(packed, begin, members, count) : BLITZDB_OK;
     bzd_free(packed->env, order);
     return status;
 }

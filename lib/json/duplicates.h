@@ -2,8 +2,8 @@
  * @file
  * @brief Removes repeated names from an object that has just been packed.
  */
-#ifndef BZD_JSON_REPEATS_H
-#define BZD_JSON_REPEATS_H
+#ifndef BZD_JSON_DUPLICATES_H
+#define BZD_JSON_DUPLICATES_H
 
 #include "json/node.h"
 
@@ -12,6 +12,6 @@
  * If a name occurs several times, the remaining member has the position of the first occurrence and the value
  * of the last. It may return NO_MEMORY.
  */
-blitzdb_status bzd_json_drop_repeats(struct bzd_buffer *packed, size_t begin, size_t count);
+blitzdb_status bzd_json_drop_duplicates(struct bzd_buffer *packed, size_t begin, size_t count);
 
 #endif
