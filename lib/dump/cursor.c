@@ -71,34 +71,34 @@ static size_t unpack_piece(struct bzd_rdb_cursor *from, char *to, size_t done, s
     return size;
 }
 
-static struct bzd_slice take_lzf(struct bzd_rdb_cursor *cursor, struct bzd_rdb_room *room) {
+static struct bzd_slice take_lzf(struct bzd_rdb_cursor *cursor, struct bzd_rdb_scratch *scratch) {
     uint64_t packed_size = bzd_rdb_take_length(cursor);
     uint64_t size = bzd_rdb_take_length(cursor);
-    struct bzd_rdb_cursor from = bzd_rdb_over(bzd_rdb_take_bytes(cursor, packed_size));
+    struct bzd_rdb_cursor from = bzd_rdb_cursor_of(bzd_rdb_take_bytes(cursor, packed_size));
     if (!bzd_rdb_require(cursor, size > 0 && size <= UNPACKED_MAX && size / LZF_GAIN_MAX <= packed_size))
         return nothing;
-    bzd_free(cursor->env, room->unpacked);
-    room->unpacked = bzd_alloc(cursor->env, (size_t)size);
-    if (room->unpacked == NULL) {
+    bzd_free(cursor->env, scratch->unpacked);
+    scratch->unpacked = bzd_alloc(cursor->env, (size_t)size);
+    if (scratch->unpacked == NULL) {
         bzd_rdb_fail(cursor, BLITZDB_NO_MEMORY);
         return nothing;
     }
     size_t done = 0;
     while (bzd_rdb_is_good(&from) && from.at < from.end)
-        done += unpack_piece(&from, room->unpacked, done, (size_t)size - done);
+        done += unpack_piece(&from, scratch->unpacked, done, (size_t)size - done);
     bool is_whole = bzd_rdb_require(cursor, bzd_rdb_is_good(&from) && done == size);
-    return is_whole ? (struct bzd_slice){room->unpacked, done} : nothing;
+    return is_whole ? (struct bzd_slice){scratch->unpacked, done} : nothing;
 }
 
-struct bzd_slice bzd_rdb_digits(int64_t number, struct bzd_rdb_room *room) {
-    return (struct bzd_slice){room->digits, bzd_format_integer(number, room->digits)};
+struct bzd_slice bzd_rdb_digits(int64_t number, struct bzd_rdb_scratch *scratch) {
+    return (struct bzd_slice){scratch->digits, bzd_format_integer(number, scratch->digits)};
 }
 
-struct bzd_slice bzd_rdb_take_string(struct bzd_rdb_cursor *cursor, struct bzd_rdb_room *room) {
+struct bzd_slice bzd_rdb_take_string(struct bzd_rdb_cursor *cursor, struct bzd_rdb_scratch *scratch) {
     int kind = bzd_rdb_take_if(cursor, BZD_RDB_INT8, BZD_RDB_LZF);
     if (kind < 0)
         return bzd_rdb_take_bytes(cursor, bzd_rdb_take_length(cursor));
     if (kind == BZD_RDB_LZF)
-        return take_lzf(cursor, room);
-    return bzd_rdb_digits(bzd_rdb_take_signed(cursor, 1U << (kind - BZD_RDB_INT8)), room);
+        return take_lzf(cursor, scratch);
+    return bzd_rdb_digits(bzd_rdb_take_signed(cursor, 1U << (kind - BZD_RDB_INT8)), scratch);
 }

@@ -23,12 +23,12 @@ struct bzd_rdb_cursor {
  * Holds a string that had to be decoded, until the next string replaces it. Initialize the structure with
  * zeros.
  */
-struct bzd_rdb_room {
+struct bzd_rdb_scratch {
     char digits[BZD_INTEGER_TEXT_MAX];
     char *unpacked; /**< to be released through the cursor's `env` */
 };
 
-static inline struct bzd_rdb_cursor bzd_rdb_over(struct bzd_slice bytes) {
+static inline struct bzd_rdb_cursor bzd_rdb_cursor_of(struct bzd_slice bytes) {
     return (struct bzd_rdb_cursor){bytes.data, (const char *)bytes.data + bytes.size, BLITZDB_OK, NULL};
 }
 
@@ -60,10 +60,10 @@ int bzd_rdb_take_if(struct bzd_rdb_cursor *cursor, uint8_t least, uint8_t most);
 
 uint64_t bzd_rdb_take_length(struct bzd_rdb_cursor *cursor);
 
-/** Reads a string. The result points into the input or into `room`. */
-struct bzd_slice bzd_rdb_take_string(struct bzd_rdb_cursor *cursor, struct bzd_rdb_room *room);
+/** Reads a string. The result points into the input or into `scratch`. */
+struct bzd_slice bzd_rdb_take_string(struct bzd_rdb_cursor *cursor, struct bzd_rdb_scratch *scratch);
 
-/** Formats an integer as a string in `room`. */
-struct bzd_slice bzd_rdb_digits(int64_t number, struct bzd_rdb_room *room);
+/** Formats an integer as a string in `scratch`. */
+struct bzd_slice bzd_rdb_digits(int64_t number, struct bzd_rdb_scratch *scratch);
 
 #endif

@@ -7,44 +7,44 @@
 
 struct dump_job {
     blitzdb_dump_options options;
-    struct bzd_rdb_outline outline;
+    struct bzd_rdb_summary summary;
     struct bzd_rdb_payload payload;
     int64_t expire_at_ms;
 };
 
 /** Records the type and the expiry of the key, and serializes the value if it is a string. */
-static void look_at(void *user, const blitzdb_view_entry *entry) {
+static void inspect_entry(void *user, const blitzdb_view_entry *entry) {
     struct dump_job *job = user;
-    job->outline.type = entry->type;
+    job->summary.type = entry->type;
     job->expire_at_ms = entry->expire_at_ms;
     if (entry->type != BLITZDB_TYPE_STRING)
         return;
-    bzd_rdb_payload_begin(&job->payload, &job->outline);
+    bzd_rdb_payload_begin(&job->payload, &job->summary);
     (void)bzd_rdb_payload_add(&job->payload,
                               &(blitzdb_element){.data = entry->value, .size = entry->value_size});
 }
 
-static blitzdb_status show_all(blitzdb *value, blitzdb_element_fn see, void *user) {
+static blitzdb_status visit_all(blitzdb *value, blitzdb_element_fn see, void *user) {
     return blitzdb_collection_range(value, NULL, 0, BLITZDB_TYPE_NONE, NULL, see, user, NULL);
 }
 
 static blitzdb_status dump_value(struct dump_job *job, blitzdb *value) {
-    blitzdb_status status = blitzdb_type_of(value, NULL, 0, &job->outline.type);
-    if (status == BLITZDB_OK && job->outline.type == BLITZDB_TYPE_STREAM)
+    blitzdb_status status = blitzdb_type_of(value, NULL, 0, &job->summary.type);
+    if (status == BLITZDB_OK && job->summary.type == BLITZDB_TYPE_STREAM)
         return bzd_rdb_stream_write(&job->payload, value, &job->options);
-    if (status == BLITZDB_OK && job->outline.type == BLITZDB_TYPE_JSON)
+    if (status == BLITZDB_OK && job->summary.type == BLITZDB_TYPE_JSON)
         return bzd_rdb_payload_of_json(&job->payload, value);
     if (status == BLITZDB_OK && bzd_value_has_deadlines(&value->scope->value->value))
-        status = show_all(value, bzd_rdb_outline_add, &job->outline);
+        status = visit_all(value, bzd_rdb_summary_add, &job->summary);
     else if (status == BLITZDB_OK)
-        job->outline.count = bzd_value_count(&value->scope->value->value);
+        job->summary.count = bzd_value_count(&value->scope->value->value);
     if (status != BLITZDB_OK)
         return status;
-    if (job->outline.count == 0)
+    if (job->summary.count == 0)
         return BLITZDB_NOT_FOUND;
-    bzd_rdb_payload_begin(&job->payload, &job->outline);
-    if (job->outline.type != BLITZDB_TYPE_LIST && job->outline.type != BLITZDB_TYPE_SET)
-        return show_all(value, bzd_rdb_payload_add, &job->payload);
+    bzd_rdb_payload_begin(&job->payload, &job->summary);
+    if (job->summary.type != BLITZDB_TYPE_LIST && job->summary.type != BLITZDB_TYPE_SET)
+        return visit_all(value, bzd_rdb_payload_add, &job->payload);
     bzd_rdb_payload_add_names(&job->payload, value->scope->value->value.trees);
     return BLITZDB_OK;
 }
@@ -55,12 +55,12 @@ static blitzdb_status dump_value(struct dump_job *job, blitzdb *value) {
  */
 static blitzdb_status try_key(struct dump_job *job, blitzdb *db, const void *key, size_t key_size) {
     blitzdb_value *value = NULL;
-    blitzdb_status status = blitzdb_view(db, 1, &key, &key_size, look_at, job);
-    if (status != BLITZDB_OK || job->outline.type == BLITZDB_TYPE_STRING)
+    blitzdb_status status = blitzdb_view(db, 1, &key, &key_size, inspect_entry, job);
+    if (status != BLITZDB_OK || job->summary.type == BLITZDB_TYPE_STRING)
         return status;
-    if (job->outline.type == BLITZDB_TYPE_NONE)
+    if (job->summary.type == BLITZDB_TYPE_NONE)
         return BLITZDB_NOT_FOUND;
-    status = blitzdb_value_freeze(db, key, key_size, job->outline.type, &value);
+    status = blitzdb_value_freeze(db, key, key_size, job->summary.type, &value);
     if (status == BLITZDB_OK)
         status = dump_value(job, blitzdb_value_handle(value));
     blitzdb_value_destroy(value);
@@ -97,7 +97,7 @@ blitzdb_status blitzdb_dump(blitzdb *db, const void *key, size_t key_size,
     if (status != BLITZDB_OK)
         return status;
     job.payload.env = &db->core->env;
-    job.outline.is_for_valkey = (job.options.flags & BLITZDB_DUMP_FOR_VALKEY) != 0;
+    job.summary.is_for_valkey = (job.options.flags & BLITZDB_DUMP_FOR_VALKEY) != 0;
     status = dump_key(&job, db, key, key_size);
     if (status == BLITZDB_OK)
         status = bzd_rdb_payload_end(&job.payload, payload_out, size_out);

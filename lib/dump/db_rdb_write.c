@@ -2,7 +2,7 @@
 #include "collections/scope.h"
 #include "dump/stream_write.h"
 
-static blitzdb_status show_elements(const blitzdb_rdb_key *key, blitzdb_element_fn see, void *user) {
+static blitzdb_status visit_elements(const blitzdb_rdb_key *key, blitzdb_element_fn see, void *user) {
     if (key->collection != NULL)
         return blitzdb_collection_range(key->collection, NULL, 0, key->type, NULL, see, user, NULL);
     for (size_t i = 0; i < key->count && see(user, &key->elements[i]) == 0;)
@@ -10,12 +10,12 @@ static blitzdb_status show_elements(const blitzdb_rdb_key *key, blitzdb_element_
     return BLITZDB_OK;
 }
 
-static blitzdb_status make_outline(const blitzdb_rdb_key *key, struct bzd_rdb_outline *outline) {
+static blitzdb_status make_summary(const blitzdb_rdb_key *key, struct bzd_rdb_summary *summary) {
     if (key->collection == NULL)
-        return bzd_rdb_outline_add_all(outline, key->count, key->elements);
+        return bzd_rdb_summary_add_all(summary, key->count, key->elements);
     if (key->type == BLITZDB_TYPE_HASH) /* Its length may include fields that have expired. */
-        return show_elements(key, bzd_rdb_outline_add, outline);
-    return blitzdb_collection_length(key->collection, NULL, 0, key->type, &outline->count);
+        return visit_elements(key, bzd_rdb_summary_add, summary);
+    return blitzdb_collection_length(key->collection, NULL, 0, key->type, &summary->count);
 }
 
 /** Writes a field of a hash with an expiry that Redis accepts. It is a ::blitzdb_element_fn. */
@@ -31,20 +31,20 @@ static int add_clamped_field(void *user, const blitzdb_element *field) {
 
 static blitzdb_status write_elements(struct bzd_rdb_payload *payload, const blitzdb_rdb_key *key,
                                      uint32_t version) {
-    struct bzd_rdb_outline outline = {.type = key->type, .is_for_valkey = version == BLITZDB_RDB_VALKEY_9};
-    blitzdb_status status = make_outline(key, &outline);
+    struct bzd_rdb_summary summary = {.type = key->type, .is_for_valkey = version == BLITZDB_RDB_VALKEY_9};
+    blitzdb_status status = make_summary(key, &summary);
     if (status != BLITZDB_OK)
         return status;
-    if (outline.count == 0)
+    if (summary.count == 0)
         return BLITZDB_NOT_FOUND;
-    if (outline.earliest_ms != 0 && version < BLITZDB_RDB_REDIS_7_4) {
-        outline.earliest_ms = 0;
+    if (summary.earliest_ms != 0 && version < BLITZDB_RDB_REDIS_7_4) {
+        summary.earliest_ms = 0;
         payload->losses |= BLITZDB_RDB_LOST_FIELD_EXPIRIES;
     }
-    if (outline.earliest_ms > BZD_RDB_FIELD_EXPIRE_MAX_MS)
-        outline.earliest_ms = BZD_RDB_FIELD_EXPIRE_MAX_MS;
-    bzd_rdb_payload_begin(payload, &outline);
-    return show_elements(
+    if (summary.earliest_ms > BZD_RDB_FIELD_EXPIRE_MAX_MS)
+        summary.earliest_ms = BZD_RDB_FIELD_EXPIRE_MAX_MS;
+    bzd_rdb_payload_begin(payload, &summary);
+    return visit_elements(
         key, payload->encoding == BZD_RDB_HASH_EXPIRING ? add_clamped_field : bzd_rdb_payload_add, payload);
 }
 

@@ -178,7 +178,7 @@ static blitzdb_status read_options(const blitzdb_restore_options *given, blitzdb
  * Converts the decoder's CORRUPT into DAMAGED_PAYLOAD, because the message of CORRUPT is about database
  * files.
  */
-static blitzdb_status blame_payload(blitzdb_status status) {
+static blitzdb_status to_payload_status(blitzdb_status status) {
     return status == BLITZDB_CORRUPT ? BLITZDB_DAMAGED_PAYLOAD : status;
 }
 
@@ -191,14 +191,14 @@ blitzdb_status blitzdb_restore(blitzdb *db, const void *key, size_t key_size, co
     if (status == BLITZDB_OK)
         status = read_options(options, &job.options);
     if (status == BLITZDB_OK)
-        status = blame_payload(blitzdb_rdb_verify(payload, size, &value));
+        status = to_payload_status(blitzdb_rdb_verify(payload, size, &value));
     if (status != BLITZDB_OK)
         return status;
     if (db->scope != NULL && db->scope->value != NULL)
         return bzd_refuse(db, "a value has no key to restore; use blitzdb_rdb_load()");
     if (db->scope != NULL && db->scope->batch != NULL)
         return add_to_batch(&job, bzd_slice_of(payload, size));
-    status = blame_payload(restore_value(&job, &value));
+    status = to_payload_status(restore_value(&job, &value));
     if (status == BLITZDB_OK && outcome_out != NULL)
         *outcome_out = job.outcome;
     return status;

@@ -149,14 +149,14 @@ static void put_item(struct conversion *self, unsigned depth) {
  * cause the status VERSION instead of CORRUPT.
  */
 static struct bzd_slice convert(struct bzd_rdb_cursor *from, struct bzd_slice cbor, bool has_marker,
-                                struct bzd_rdb_room *room) {
+                                struct bzd_rdb_scratch *scratch) {
     const size_t capacity = 2 * cbor.size + 8;
-    struct conversion self = {bzd_rdb_over(cbor),
+    struct conversion self = {bzd_rdb_cursor_of(cbor),
                               {from->env, bzd_alloc(from->env, capacity), .capacity = capacity}};
     bzd_rdb_require(&self.from, !has_marker || bzd_rdb_take_number(&self.from, 1) == 0);
     put_item(&self, 0);
-    bzd_free(from->env, room->unpacked);
-    room->unpacked = self.to.data;
+    bzd_free(from->env, scratch->unpacked);
+    scratch->unpacked = self.to.data;
     if (!bzd_rdb_require(&self.from, self.from.at == self.from.end))
         bzd_rdb_fail(from, BLITZDB_VERSION);
     if (self.to.data == NULL)
@@ -170,17 +170,17 @@ static void expect_item(struct bzd_rdb_cursor *from, enum bzd_rdb_module_item it
     bzd_rdb_require(from, bzd_rdb_take_length(from) == item);
 }
 
-static struct bzd_slice take_string_item(struct bzd_rdb_cursor *from, struct bzd_rdb_room *room) {
+static struct bzd_slice take_string_item(struct bzd_rdb_cursor *from, struct bzd_rdb_scratch *scratch) {
     expect_item(from, BZD_RDB_MODULE_STRING);
-    return bzd_rdb_take_string(from, room);
+    return bzd_rdb_take_string(from, scratch);
 }
 
-struct bzd_slice bzd_rdb_json_read(struct bzd_rdb_cursor *from, struct bzd_rdb_room *room,
-                                   struct bzd_rdb_room *spare) {
+struct bzd_slice bzd_rdb_json_read(struct bzd_rdb_cursor *from, struct bzd_rdb_scratch *scratch,
+                                   struct bzd_rdb_scratch *spare) {
     const uint64_t version = bzd_rdb_take_length(from) - BZD_RDB_JSON_TYPE;
     if (version < 2 || version > 5)
         bzd_rdb_fail(from, BLITZDB_VERSION);
-    struct bzd_slice text = take_string_item(from, room);
+    struct bzd_slice text = take_string_item(from, scratch);
     if (version == 2) {
         expect_item(from, BZD_RDB_MODULE_UNSIGNED);
         for (unsigned left = bzd_rdb_take_length(from) > 0 ? 2 : 0; left > 0; left--)

@@ -20,10 +20,10 @@
 
 /**
  * Returns the text of the document at the cursor, without validating it as JSON. The text points into the
- * input, `room` or `spare`. The cursor fails with VERSION if the value has another type or cannot be
+ * input, `scratch` or `spare`. The cursor fails with VERSION if the value has another type or cannot be
  * converted.
  */
-struct bzd_slice bzd_rdb_json_read(struct bzd_rdb_cursor *from, struct bzd_rdb_room *room,
-                                   struct bzd_rdb_room *spare);
+struct bzd_slice bzd_rdb_json_read(struct bzd_rdb_cursor *from, struct bzd_rdb_scratch *scratch,
+                                   struct bzd_rdb_scratch *spare);
 
 #endif

@@ -27,7 +27,7 @@ static void begin_marked(struct bzd_rdb_packed *packed, size_t size) {
 }
 
 void bzd_rdb_packed_begin(struct bzd_rdb_packed *packed, enum bzd_rdb_form form, struct bzd_slice bytes) {
-    *packed = (struct bzd_rdb_packed){.cursor = bzd_rdb_over(bytes), .form = form, .count = 1};
+    *packed = (struct bzd_rdb_packed){.cursor = bzd_rdb_cursor_of(bytes), .form = form, .count = 1};
     if (form == BZD_RDB_INTSET)
         begin_intset(packed);
     else if (form != BZD_RDB_PLAIN)
@@ -60,55 +60,56 @@ static int64_t take_ziplist_integer(struct bzd_rdb_cursor *cursor, int kind) {
     return bzd_rdb_take_signed(cursor, widths[kind >> 4 & 3]);
 }
 
-static struct bzd_slice take_of_ziplist(struct bzd_rdb_packed *packed, struct bzd_rdb_room *room) {
+static struct bzd_slice take_of_ziplist(struct bzd_rdb_packed *packed, struct bzd_rdb_scratch *scratch) {
     struct bzd_rdb_cursor *cursor = &packed->cursor;
     const char *begin = cursor->at;
     bzd_rdb_require(cursor, take_size(cursor) == packed->size_before);
     int kind = bzd_rdb_take_if(cursor, 0xC0, 0xFE);
     struct bzd_slice item = kind < 0 ? bzd_rdb_take_bytes(cursor, bzd_rdb_take_length(cursor))
-                                     : bzd_rdb_digits(take_ziplist_integer(cursor, kind), room);
+                                     : bzd_rdb_digits(take_ziplist_integer(cursor, kind), scratch);
     packed->size_before = (uint64_t)(cursor->at - begin);
     return item;
 }
 
-static struct bzd_slice take_listpack_content(struct bzd_rdb_cursor *cursor, struct bzd_rdb_room *room) {
+static struct bzd_slice take_listpack_content(struct bzd_rdb_cursor *cursor,
+                                              struct bzd_rdb_scratch *scratch) {
     static const unsigned widths[] = {8, 2, 3, 4}; /* for the kinds 0xF4, 0xF1, 0xF2 and 0xF3 */
     uint64_t kind = bzd_rdb_take_number(cursor, 1);
     if (kind < 0x80)
-        return bzd_rdb_digits((int64_t)kind, room);
+        return bzd_rdb_digits((int64_t)kind, scratch);
     if (kind < 0xC0)
         return bzd_rdb_take_bytes(cursor, kind & 0x3F);
     if (kind < 0xF0) { /* an integer of 13 bits, or a size of 12 */
         uint64_t bits = (kind & 0x1F) << 8 | bzd_rdb_take_number(cursor, 1);
-        return kind < 0xE0 ? bzd_rdb_digits((int64_t)(bits ^ 0x1000) - 0x1000, room)
+        return kind < 0xE0 ? bzd_rdb_digits((int64_t)(bits ^ 0x1000) - 0x1000, scratch)
                            : bzd_rdb_take_bytes(cursor, bits);
     }
     if (kind == 0xF0)
         return bzd_rdb_take_bytes(cursor, bzd_rdb_take_number(cursor, 4));
     bzd_rdb_require(cursor, kind <= 0xF4);
-    return bzd_rdb_digits(bzd_rdb_take_signed(cursor, widths[kind & 3]), room);
+    return bzd_rdb_digits(bzd_rdb_take_signed(cursor, widths[kind & 3]), scratch);
 }
 
 /**
  * Reads an item and checks the size after it, which has seven bits in each byte, highest first. Some sizes
  * begin with a zero byte.
  */
-static struct bzd_slice take_of_listpack(struct bzd_rdb_cursor *cursor, struct bzd_rdb_room *room) {
+static struct bzd_slice take_of_listpack(struct bzd_rdb_cursor *cursor, struct bzd_rdb_scratch *scratch) {
     const char *begin = cursor->at;
-    struct bzd_slice item = take_listpack_content(cursor, room);
+    struct bzd_slice item = take_listpack_content(cursor, scratch);
     uint64_t size = (uint64_t)(cursor->at - begin);
-    uint64_t told = bzd_rdb_take_number(cursor, 1);
-    for (int byte; told < size && (byte = bzd_rdb_take_if(cursor, 0x80, 0xFF)) >= 0;)
-        told = told << 7 | ((unsigned)byte & 0x7F);
-    bzd_rdb_require(cursor, told == size);
+    uint64_t stored_size = bzd_rdb_take_number(cursor, 1);
+    for (int byte; stored_size < size && (byte = bzd_rdb_take_if(cursor, 0x80, 0xFF)) >= 0;)
+        stored_size = stored_size << 7 | ((unsigned)byte & 0x7F);
+    bzd_rdb_require(cursor, stored_size == size);
     return item;
 }
 
-static struct bzd_slice take_of_intset(struct bzd_rdb_packed *packed, struct bzd_rdb_room *room) {
+static struct bzd_slice take_of_intset(struct bzd_rdb_packed *packed, struct bzd_rdb_scratch *scratch) {
     int64_t before = packed->number;
     packed->number = bzd_rdb_take_signed(&packed->cursor, packed->width);
     bzd_rdb_require(&packed->cursor, packed->taken == 1 || packed->number > before);
-    return bzd_rdb_digits(packed->number, room);
+    return bzd_rdb_digits(packed->number, scratch);
 }
 
 static struct bzd_slice take_of_zipmap(struct bzd_rdb_cursor *cursor, bool is_value) {
@@ -119,16 +120,16 @@ static struct bzd_slice take_of_zipmap(struct bzd_rdb_cursor *cursor, bool is_va
     return item;
 }
 
-struct bzd_slice bzd_rdb_packed_take(struct bzd_rdb_packed *packed, struct bzd_rdb_room *room) {
+struct bzd_slice bzd_rdb_packed_take(struct bzd_rdb_packed *packed, struct bzd_rdb_scratch *scratch) {
     struct bzd_rdb_cursor *cursor = &packed->cursor;
     packed->taken++;
     switch (packed->form) {
     case BZD_RDB_ZIPLIST:
-        return take_of_ziplist(packed, room);
+        return take_of_ziplist(packed, scratch);
     case BZD_RDB_LISTPACK:
-        return take_of_listpack(cursor, room);
+        return take_of_listpack(cursor, scratch);
     case BZD_RDB_INTSET:
-        return take_of_intset(packed, room);
+        return take_of_intset(packed, scratch);
     case BZD_RDB_ZIPMAP:
         return take_of_zipmap(cursor, packed->taken % 2 == 0);
     default:

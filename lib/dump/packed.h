@@ -42,6 +42,6 @@ void bzd_rdb_packed_begin(struct bzd_rdb_packed *packed, enum bzd_rdb_form form,
 bool bzd_rdb_packed_has_more(struct bzd_rdb_packed *packed);
 
 /** Returns the next item. An integer is returned as its digits. */
-struct bzd_slice bzd_rdb_packed_take(struct bzd_rdb_packed *packed, struct bzd_rdb_room *room);
+struct bzd_slice bzd_rdb_packed_take(struct bzd_rdb_packed *packed, struct bzd_rdb_scratch *scratch);
 
 #endif

@@ -10,8 +10,8 @@
 
 enum { PAYLOAD_CAPACITY = 256 };
 
-int bzd_rdb_outline_add(void *outline, const blitzdb_element *element) {
-    struct bzd_rdb_outline *self = outline;
+int bzd_rdb_summary_add(void *summary, const blitzdb_element *element) {
+    struct bzd_rdb_summary *self = summary;
     self->count++;
     if (self->type == BLITZDB_TYPE_HASH && element->expire_at_ms != 0 &&
         (self->earliest_ms == 0 || element->expire_at_ms < self->earliest_ms))
@@ -29,9 +29,9 @@ static blitzdb_status check_element(uint32_t type, const blitzdb_element *elemen
                : status;
 }
 
-blitzdb_status bzd_rdb_outline_add_all(struct bzd_rdb_outline *outline, size_t count,
+blitzdb_status bzd_rdb_summary_add_all(struct bzd_rdb_summary *summary, size_t count,
                                        const blitzdb_element elements[]) {
-    const uint32_t type = outline->type;
+    const uint32_t type = summary->type;
     const bool is_text = type == BLITZDB_TYPE_STRING || type == BLITZDB_TYPE_JSON;
     if (elements == NULL ||
         (is_text ? count != 1 : type < BLITZDB_TYPE_HASH || type > BLITZDB_TYPE_LIST || count == 0))
@@ -40,7 +40,7 @@ blitzdb_status bzd_rdb_outline_add_all(struct bzd_rdb_outline *outline, size_t c
         blitzdb_status status = check_element(type, &elements[i]);
         if (status != BLITZDB_OK)
             return status;
-        (void)bzd_rdb_outline_add(outline, &elements[i]);
+        (void)bzd_rdb_summary_add(summary, &elements[i]);
     }
     return BLITZDB_OK;
 }
@@ -88,7 +88,7 @@ static inline bool has_room(const struct bzd_rdb_payload *payload, size_t size) 
 
 void bzd_rdb_put_bytes(struct bzd_rdb_payload *payload, const void *data, size_t size) {
     if (payload->data != NULL && size > payload->capacity - payload->size) {
-        if (payload->output == NULL || payload->is_held)
+        if (payload->output == NULL || payload->defers_flush)
             grow(payload, size);
         else
             bzd_rdb_payload_flush(payload);
@@ -169,27 +169,27 @@ void bzd_rdb_payload_begin_as(struct bzd_rdb_payload *payload, enum bzd_rdb_enco
         bzd_rdb_put_string(payload, output->key->key, output->key->key_size);
 }
 
-void bzd_rdb_payload_begin(struct bzd_rdb_payload *payload, const struct bzd_rdb_outline *outline) {
+void bzd_rdb_payload_begin(struct bzd_rdb_payload *payload, const struct bzd_rdb_summary *summary) {
     static const enum bzd_rdb_encoding plain[] = {
         [BLITZDB_TYPE_STRING] = BZD_RDB_STRING, [BLITZDB_TYPE_HASH] = BZD_RDB_HASH,
         [BLITZDB_TYPE_SET] = BZD_RDB_SET,       [BLITZDB_TYPE_SORTED_SET] = BZD_RDB_SORTED,
         [BLITZDB_TYPE_LIST] = BZD_RDB_LIST,     [BLITZDB_TYPE_JSON] = BZD_RDB_MODULE,
     };
-    enum bzd_rdb_encoding encoding = outline->earliest_ms == 0 ? plain[outline->type]
-                                     : outline->is_for_valkey  ? BZD_RDB_HASH_VALKEY
+    enum bzd_rdb_encoding encoding = summary->earliest_ms == 0 ? plain[summary->type]
+                                     : summary->is_for_valkey  ? BZD_RDB_HASH_VALKEY
                                                                : BZD_RDB_HASH_EXPIRING;
     enum blitzdb_rdb_version version = encoding == BZD_RDB_HASH_VALKEY     ? BLITZDB_RDB_VALKEY_9
                                        : encoding == BZD_RDB_HASH_EXPIRING ? BLITZDB_RDB_REDIS_7_4
                                                                            : BLITZDB_RDB_REDIS_5;
     bzd_rdb_payload_begin_as(payload, encoding, version);
-    payload->outline = *outline;
+    payload->summary = *summary;
     if (encoding == BZD_RDB_HASH_EXPIRING)
-        bzd_rdb_put_number(payload, (uint64_t)outline->earliest_ms, 8);
+        bzd_rdb_put_number(payload, (uint64_t)summary->earliest_ms, 8);
     if (encoding == BZD_RDB_MODULE) {
         bzd_rdb_put_length(payload, BZD_RDB_JSON_TYPE + 3);
         bzd_rdb_put_length(payload, BZD_RDB_MODULE_STRING);
     } else if (encoding != BZD_RDB_STRING) {
-        bzd_rdb_put_length(payload, outline->count);
+        bzd_rdb_put_length(payload, summary->count);
     }
 }
 
@@ -198,9 +198,9 @@ int bzd_rdb_payload_add(void *payload, const blitzdb_element *element) {
     uint64_t expiry = (uint64_t)element->expire_at_ms, score;
     memcpy(&score, &element->score, sizeof score);
     if (self->encoding == BZD_RDB_HASH_EXPIRING)
-        bzd_rdb_put_length(self, expiry != 0 ? expiry - (uint64_t)self->outline.earliest_ms + 1 : 0);
+        bzd_rdb_put_length(self, expiry != 0 ? expiry - (uint64_t)self->summary.earliest_ms + 1 : 0);
     bzd_rdb_put_string(self, element->data, element->size);
-    if (self->outline.type == BLITZDB_TYPE_HASH)
+    if (self->summary.type == BLITZDB_TYPE_HASH)
         bzd_rdb_put_string(self, element->value, element->value_size);
     if (self->encoding == BZD_RDB_HASH_VALKEY)
         bzd_rdb_put_number(self, expiry != 0 ? expiry : UINT64_MAX, 8);
@@ -230,7 +230,7 @@ void bzd_rdb_payload_add_names(struct bzd_rdb_payload *payload, const struct bzd
 }
 
 static int add_text(void *payload, const blitzdb_json_value *value) {
-    bzd_rdb_payload_begin(payload, &(struct bzd_rdb_outline){.type = BLITZDB_TYPE_JSON});
+    bzd_rdb_payload_begin(payload, &(struct bzd_rdb_summary){.type = BLITZDB_TYPE_JSON});
     return bzd_rdb_payload_add(payload, &(blitzdb_element){.data = value->data, .size = value->size});
 }
 

@@ -21,18 +21,18 @@
 #include "dump/packed.h"
 
 /** The facts about a value that must be known before its first element is written. */
-struct bzd_rdb_outline {
+struct bzd_rdb_summary {
     uint32_t type;       /**< ::blitzdb_type */
     uint64_t count;      /**< the number of elements */
     int64_t earliest_ms; /**< the earliest expiry of a field, or 0 if no field has one */
     bool is_for_valkey;  /**< Valkey has its own encoding for fields that expire. */
 };
 
-/** Adds an element to an outline. It is a ::blitzdb_element_fn. */
-int bzd_rdb_outline_add(void *outline, const blitzdb_element *element);
+/** Adds an element to a summary. It is a ::blitzdb_element_fn. */
+int bzd_rdb_summary_add(void *summary, const blitzdb_element *element);
 
-/** Checks the elements of a value that is not a stream, and adds them to an outline that has their type. */
-blitzdb_status bzd_rdb_outline_add_all(struct bzd_rdb_outline *outline, size_t count,
+/** Checks the elements of a value that is not a stream, and adds them to a summary that has their type. */
+blitzdb_status bzd_rdb_summary_add_all(struct bzd_rdb_summary *summary, size_t count,
                                        const blitzdb_element elements[]);
 
 enum { BZD_RDB_OUTPUT_SIZE = 4096 };
@@ -42,7 +42,7 @@ struct bzd_rdb_output {
     const blitzdb_rdb_key *key;
     blitzdb_rdb_output_fn receive;
     void *user;
-    char *buffer; /**< has ::BZD_RDB_OUTPUT_SIZE bytes; a larger one is allocated only under `is_held` */
+    char *buffer; /**< has ::BZD_RDB_OUTPUT_SIZE bytes; a larger one is allocated only under `defers_flush` */
     bool is_canceled;
 };
 
@@ -52,14 +52,14 @@ struct bzd_rdb_payload {
     char *data; /**< NULL after an allocation or the output has failed */
     size_t size, capacity;
     enum bzd_rdb_encoding encoding;
-    struct bzd_rdb_outline outline;
+    struct bzd_rdb_summary summary;
     unsigned version;
     struct bzd_rdb_output *output; /**< NULL if the payload is built in memory */
-    bool is_held;                  /**< The bytes will be patched, so the buffer grows instead of flushing. */
+    bool defers_flush;             /**< The bytes will be patched, so the buffer grows instead of flushing. */
     uint32_t losses;               /**< ::blitzdb_rdb_loss */
 };
 
-void bzd_rdb_payload_begin(struct bzd_rdb_payload *payload, const struct bzd_rdb_outline *outline);
+void bzd_rdb_payload_begin(struct bzd_rdb_payload *payload, const struct bzd_rdb_summary *summary);
 
 /** Begins a payload with only its encoding. The caller writes the value with the functions below. */
 void bzd_rdb_payload_begin_as(struct bzd_rdb_payload *payload, enum bzd_rdb_encoding encoding,

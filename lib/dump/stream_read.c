@@ -8,9 +8,9 @@ struct rdb_reader {
     blitzdb *stream;
     blitzdb_stream_info info;
     blitzdb_stream_reader group;
-    struct bzd_rdb_room group_room, room;
-    blitzdb_element *fields;     /* the fields of one entry */
-    struct bzd_rdb_room *digits; /* two for each field, in the same allocation */
+    struct bzd_rdb_scratch group_scratch, scratch;
+    blitzdb_element *fields;        /* the fields of one entry */
+    struct bzd_rdb_scratch *digits; /* two for each field, in the same allocation */
     uint64_t fields_max;
 };
 
@@ -56,9 +56,9 @@ static int64_t take_time(struct bzd_rdb_cursor *from, int64_t least) {
 }
 
 static uint64_t take_integer(struct bzd_rdb_packed *items) {
-    struct bzd_rdb_room room;
+    struct bzd_rdb_scratch scratch;
     int64_t number = 0;
-    bzd_rdb_require(&items->cursor, bzd_parse_integer(bzd_rdb_packed_take(items, &room), &number));
+    bzd_rdb_require(&items->cursor, bzd_parse_integer(bzd_rdb_packed_take(items, &scratch), &number));
     return (uint64_t)number;
 }
 
@@ -121,16 +121,16 @@ static bool take_entry(struct rdb_reader *reader, struct rdb_node *node) {
 
 static uint64_t take_node(struct rdb_reader *reader) {
     struct bzd_rdb_cursor *from = reader->from;
-    struct bzd_rdb_cursor key = bzd_rdb_over(bzd_rdb_take_string(from, &reader->room));
+    struct bzd_rdb_cursor key = bzd_rdb_cursor_of(bzd_rdb_take_string(from, &reader->scratch));
     struct rdb_node node = {.id = take_raw_id(&key)};
     bzd_rdb_require(from, bzd_rdb_is_good(&key) && key.at == key.end);
-    bzd_rdb_packed_begin(&node.items, BZD_RDB_LISTPACK, bzd_rdb_take_string(from, &reader->room));
+    bzd_rdb_packed_begin(&node.items, BZD_RDB_LISTPACK, bzd_rdb_take_string(from, &reader->scratch));
     uint64_t count = take_integer(&node.items), kept = 0;
     uint64_t all = count + take_integer(&node.items);
     node.name_count = take_integer(&node.items);
     node.names = node.items;
     for (uint64_t left = node.name_count; left > 0 && has_items(&node.items, left); left--)
-        (void)bzd_rdb_packed_take(&node.items, &reader->room);
+        (void)bzd_rdb_packed_take(&node.items, &reader->scratch);
     bzd_rdb_require(from, take_integer(&node.items) == 0);
     for (; bzd_rdb_is_good(from) && bzd_rdb_packed_has_more(&node.items); all--)
         kept += take_entry(reader, &node);
@@ -180,7 +180,7 @@ static uint64_t take_owned(struct rdb_reader *reader) {
 
 /** Reads a consumer, and returns the number of its pending entries. */
 static uint64_t take_consumer(struct rdb_reader *reader) {
-    struct bzd_slice name = bzd_rdb_take_string(reader->from, &reader->room);
+    struct bzd_slice name = bzd_rdb_take_string(reader->from, &reader->scratch);
     blitzdb_stream_consumer consumer = {name.data, name.size, .seen_ms = take_time(reader->from, 0)};
     consumer.active_ms =
         reader->encoding >= BZD_RDB_STREAM_3 ? take_time(reader->from, -1) : consumer.seen_ms;
@@ -210,7 +210,7 @@ static int64_t entries_up_to(const blitzdb_stream_info *info, blitzdb_stream_id 
 
 static uint64_t take_group(struct rdb_reader *reader) {
     struct bzd_rdb_cursor *from = reader->from;
-    struct bzd_slice name = bzd_rdb_take_string(from, &reader->group_room);
+    struct bzd_slice name = bzd_rdb_take_string(from, &reader->group_scratch);
     const blitzdb_stream_reader nobody = {name.data, name.size, NULL, 0};
     blitzdb_stream_group group = {name.data, name.size, .last_id = take_id(from)};
     group.entries_read = reader->encoding >= BZD_RDB_STREAM_2 ? (int64_t)bzd_rdb_take_length(from)
@@ -227,13 +227,13 @@ static uint64_t take_group(struct rdb_reader *reader) {
 }
 
 static uint64_t pass_message(struct rdb_reader *reader) {
-    (void)bzd_rdb_take_string(reader->from, &reader->room);
+    (void)bzd_rdb_take_string(reader->from, &reader->scratch);
     (void)take_id(reader->from);
     return 1;
 }
 
 static uint64_t pass_producer(struct rdb_reader *reader) {
-    (void)bzd_rdb_take_string(reader->from, &reader->room);
+    (void)bzd_rdb_take_string(reader->from, &reader->scratch);
     return take_each(reader, pass_message);
 }
 
@@ -270,6 +270,6 @@ void bzd_rdb_stream_read(struct bzd_rdb_cursor *from, unsigned encoding, blitzdb
         (void)take_id(from); /* two counters, stored like an id */
     }
     bzd_free(from->env, reader.fields);
-    bzd_free(from->env, reader.room.unpacked);
-    bzd_free(from->env, reader.group_room.unpacked);
+    bzd_free(from->env, reader.scratch.unpacked);
+    bzd_free(from->env, reader.group_scratch.unpacked);
 }

@@ -13,7 +13,7 @@ struct rdb_writer {
     blitzdb_status status;
     unsigned version;
     uint32_t nodes;
-    bool has_disputed_size; /* Redis 8.8 and older versions disagree on how to encode some item's size. */
+    bool has_ambiguous_size; /* Redis 8.8 and older versions disagree on how to encode some item's size. */
     struct {
         blitzdb_stream_id id;
         size_t at, names_at, name_count, items, bytes;
@@ -41,19 +41,19 @@ static void put_raw_id(struct bzd_rdb_payload *to, blitzdb_stream_id id) {
 }
 
 /** Overwrites a number that was not known when it was written. */
-static void amend(struct bzd_rdb_payload *to, size_t at, uint64_t number, unsigned size) {
+static void patch(struct bzd_rdb_payload *to, size_t at, uint64_t number, unsigned size) {
     for (unsigned i = 0; i < size && to->data != NULL; i++)
         to->data[at + i] = (char)(number >> (8 * i));
 }
 
-/** Writes a placeholder for a 32-bit length, and returns the offset after it for amend_length(). */
+/** Writes a placeholder for a 32-bit length, and returns the offset after it for patch_length(). */
 static size_t reserve_length(struct bzd_rdb_payload *to) {
     bzd_rdb_put_length(to, UINT32_MAX);
     return to->size;
 }
 
-static void amend_length(struct bzd_rdb_payload *to, size_t behind, uint32_t length) {
-    amend(to, behind - 4, __builtin_bswap32(length), 4);
+static void patch_length(struct bzd_rdb_payload *to, size_t end_offset, uint32_t length) {
+    patch(to, end_offset - 4, __builtin_bswap32(length), 4);
 }
 
 /**
@@ -103,7 +103,7 @@ static void put_item(struct rdb_writer *writer, const void *data, size_t size) {
 }
 
 static void begin_node(struct rdb_writer *writer, blitzdb_stream_entry first) {
-    writer->to->is_held = true;
+    writer->to->defers_flush = true;
     bzd_rdb_put_length(writer->to, sizeof first.id);
     put_raw_id(writer->to, first.id);
     writer->node.id = first.id;
@@ -123,11 +123,11 @@ static void end_node(struct rdb_writer *writer) {
     struct bzd_rdb_payload *to = writer->to;
     size_t at = writer->node.at;
     bzd_rdb_put_number(to, 0xFF, 1);
-    amend_length(to, at, (uint32_t)(to->size - at));
-    amend(to, at, to->size - at, 4);
-    amend(to, at + AT_ITEMS, writer->node.items < UINT16_MAX ? writer->node.items : UINT16_MAX, 2);
-    amend(to, at + AT_ENTRIES, writer->node.entries, 1);
-    to->is_held = false;
+    patch_length(to, at, (uint32_t)(to->size - at));
+    patch(to, at, to->size - at, 4);
+    patch(to, at + AT_ITEMS, writer->node.items < UINT16_MAX ? writer->node.items : UINT16_MAX, 2);
+    patch(to, at + AT_ENTRIES, writer->node.entries, 1);
+    to->defers_flush = false;
     bzd_rdb_payload_flush(to);
 }
 
@@ -135,7 +135,7 @@ static void end_node(struct rdb_writer *writer) {
  * Returns true if a string of this size makes an item whose size end_item() encodes differently for different
  * versions of Redis.
  */
-static bool is_disputed(size_t size) {
+static bool is_ambiguous_size(size_t size) {
     enum { HEADER_SIZE = 5 };
     const size_t next = size + HEADER_SIZE + 1;
     return next == (size_t)1 << 14 || next == (size_t)1 << 21 || next == (size_t)1 << 28;
@@ -149,7 +149,7 @@ static bool fill_node(struct rdb_writer *writer, blitzdb_stream_entry entry) {
     enum { ITEM_OVERHEAD = 2 };
     for (blitzdb_element field; blitzdb_stream_next_field(&entry, &field);) {
         writer->node.bytes += field.size + field.value_size + ITEM_OVERHEAD;
-        writer->has_disputed_size |= is_disputed(field.size) || is_disputed(field.value_size);
+        writer->has_ambiguous_size |= is_ambiguous_size(field.size) || is_ambiguous_size(field.value_size);
     }
     return ++writer->node.entries == LISTPACK_ENTRIES || writer->node.bytes >= LISTPACK_BYTES;
 }
@@ -174,8 +174,8 @@ static bool has_names_of_node(const struct rdb_writer *writer, blitzdb_stream_en
         .cursor = {data + writer->node.names_at, data + writer->to->size, BLITZDB_OK, NULL},
         .form = BZD_RDB_LISTPACK};
     for (blitzdb_element field; blitzdb_stream_next_field(&entry, &field);) {
-        struct bzd_rdb_room room;
-        struct bzd_slice name = bzd_rdb_packed_take(&names, &room);
+        struct bzd_rdb_scratch scratch;
+        struct bzd_slice name = bzd_rdb_packed_take(&names, &scratch);
         if (name.size != field.size || (name.size > 0 && memcmp(name.data, field.data, name.size) != 0))
             return false;
     }
@@ -224,8 +224,8 @@ static void put_entries_and_ids(struct rdb_writer *writer, const blitzdb_stream_
     }
 }
 
-static int show_pending(struct rdb_writer *writer, blitzdb_stream_reader whose,
-                        blitzdb_stream_pending_fn see) {
+static int visit_pending(struct rdb_writer *writer, blitzdb_stream_reader whose,
+                         blitzdb_stream_pending_fn see) {
     return note(writer,
                 blitzdb_stream_list_pending(writer->stream, NULL, 0, &whose, NULL, see, writer, NULL));
 }
@@ -272,8 +272,8 @@ static int put_consumer(void *user, const blitzdb_stream_consumer *consumer) {
         put_time(writer, consumer->active_ms);
     bzd_rdb_put_length(writer->to, consumer->pending + (needs_owner(writer) ? writer->unowned : 0));
     if (needs_owner(writer))
-        show_pending(writer, writer->group, put_unowned);
-    return show_pending(writer, whose, put_owned);
+        visit_pending(writer, writer->group, put_unowned);
+    return visit_pending(writer, whose, put_owned);
 }
 
 static int put_group(void *user, const blitzdb_stream_group *group) {
@@ -284,7 +284,7 @@ static int put_group(void *user, const blitzdb_stream_group *group) {
     if (writer->version >= BLITZDB_RDB_REDIS_7)
         bzd_rdb_put_length(writer->to, (uint64_t)group->entries_read);
     bzd_rdb_put_length(writer->to, group->pending);
-    show_pending(writer, writer->group, put_pending);
+    visit_pending(writer, writer->group, put_pending);
     bool lacks_consumer = group->consumers == 0 && needs_owner(writer);
     bzd_rdb_put_length(writer->to, group->consumers + lacks_consumer);
     if (lacks_consumer)
@@ -294,14 +294,14 @@ static int put_group(void *user, const blitzdb_stream_group *group) {
     if (writer->version < BLITZDB_RDB_REDIS_8_8)
         return 0;
     bzd_rdb_put_length(writer->to, writer->unowned);
-    return show_pending(writer, writer->group, put_unowned);
+    return visit_pending(writer, writer->group, put_unowned);
 }
 
 /**
  * Raises the RDB version to the one that a part of the stream needs. If the options do not allow that
  * version, it records the loss of that part instead.
  */
-static void need(struct rdb_writer *writer, unsigned version, uint32_t loss) {
+static void require_version(struct rdb_writer *writer, unsigned version, uint32_t loss) {
     const bool is_foreign =
         version > BLITZDB_RDB_REDIS_7_2 && (writer->options.flags & BLITZDB_DUMP_FOR_VALKEY) != 0;
     if (is_foreign || version > writer->options.stream_version)
@@ -315,16 +315,16 @@ static int subtract_owned(void *count, const blitzdb_stream_consumer *consumer) 
     return 0;
 }
 
-static int need_for_group(void *user, const blitzdb_stream_group *group) {
+static int require_version_for_group(void *user, const blitzdb_stream_group *group) {
     struct rdb_writer *writer = user;
     const blitzdb_stream_reader all = {group->name, group->name_size, NULL, 0};
     uint64_t unowned = group->pending;
     note(writer,
          blitzdb_stream_list_consumers(writer->stream, NULL, 0, &all, subtract_owned, &unowned, NULL));
     if (group->consumers > 0)
-        need(writer, BLITZDB_RDB_REDIS_7_2, BLITZDB_RDB_LOST_ACTIVE_TIMES);
+        require_version(writer, BLITZDB_RDB_REDIS_7_2, BLITZDB_RDB_LOST_ACTIVE_TIMES);
     if (unowned > 0)
-        need(writer, BLITZDB_RDB_REDIS_8_8, BLITZDB_RDB_LOST_UNOWNED_STATE);
+        require_version(writer, BLITZDB_RDB_REDIS_8_8, BLITZDB_RDB_LOST_UNOWNED_STATE);
     return 0;
 }
 
@@ -341,16 +341,17 @@ blitzdb_status bzd_rdb_stream_write(struct bzd_rdb_payload *payload, blitzdb *st
     note(&writer, blitzdb_stream_describe(stream, NULL, 0, &info));
     if (info.groups > 0 || info.added != info.length ||
         (info.max_removed_id.ms | info.max_removed_id.sequence) != 0)
-        need(&writer, BLITZDB_RDB_REDIS_7, BLITZDB_RDB_LOST_STREAM_COUNTERS);
-    note(&writer, blitzdb_stream_list_groups(stream, NULL, 0, NULL, 0, need_for_group, &writer, NULL));
+        require_version(&writer, BLITZDB_RDB_REDIS_7, BLITZDB_RDB_LOST_STREAM_COUNTERS);
+    note(&writer,
+         blitzdb_stream_list_groups(stream, NULL, 0, NULL, 0, require_version_for_group, &writer, NULL));
     const bool is_bare = (options->flags & BLITZDB_DUMP_WITHOUT_ENTRIES) != 0;
     if (!is_bare && info.length > 0)
         note(&writer, blitzdb_stream_range(stream, NULL, 0, NULL, count_entry, &writer, NULL));
     forget_node(&writer);
     /* An older Redis does not validate listpacks in a file, and would misread the newer form of the size.
      * Using the newer stream encoding makes it refuse the file instead. */
-    if (writer.has_disputed_size && payload->output != NULL)
-        need(&writer, BLITZDB_RDB_REDIS_8_8, 0);
+    if (writer.has_ambiguous_size && payload->output != NULL)
+        require_version(&writer, BLITZDB_RDB_REDIS_8_8, 0);
     bzd_rdb_payload_begin_as(payload, encodings[writer.version], writer.version);
     put_entries_and_ids(&writer, is_bare ? &(blitzdb_stream_info){.added = info.added} : &info);
     bzd_rdb_put_length(payload, info.groups);

@@ -51,7 +51,7 @@ void bzd_rdb_unpack_begin(struct bzd_rdb_unpack *unpack, const blitzdb_env *env,
                           const blitzdb_rdb_value *value) {
     const unsigned encoding = value->encoding;
     struct bzd_rdb_cursor *from = &unpack->from;
-    *unpack = (struct bzd_rdb_unpack){.from = bzd_rdb_over(bzd_slice_of(value->data, value->size)),
+    *unpack = (struct bzd_rdb_unpack){.from = bzd_rdb_cursor_of(bzd_slice_of(value->data, value->size)),
                                       .type = blitzdb_rdb_type(encoding, value->version)};
     from->env = env;
     if (unpack->type == BLITZDB_TYPE_NONE) {
@@ -101,9 +101,9 @@ static bool advance(struct bzd_rdb_unpack *unpack) {
     return true;
 }
 
-static struct bzd_slice take_item(struct bzd_rdb_unpack *unpack, struct bzd_rdb_room *room) {
-    struct bzd_slice item = is_packed(unpack) ? bzd_rdb_packed_take(&unpack->packed, room)
-                                              : bzd_rdb_take_string(&unpack->from, room);
+static struct bzd_slice take_item(struct bzd_rdb_unpack *unpack, struct bzd_rdb_scratch *scratch) {
+    struct bzd_slice item = is_packed(unpack) ? bzd_rdb_packed_take(&unpack->packed, scratch)
+                                              : bzd_rdb_take_string(&unpack->from, scratch);
     bzd_rdb_require(&unpack->from, item.size <= BLITZDB_SIZE_MAX);
     return item;
 }

@@ -19,7 +19,7 @@ struct bzd_rdb_unpack {
     uint64_t left; /**< the elements, or packed strings of elements, that are still unread */
     uint64_t earliest_ms;
     struct bzd_rdb_packed packed;
-    struct bzd_rdb_room name, value, block;
+    struct bzd_rdb_scratch name, value, block;
 };
 
 void bzd_rdb_unpack_begin(struct bzd_rdb_unpack *unpack, const blitzdb_env *env,
