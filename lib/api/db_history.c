@@ -2,7 +2,7 @@
 #include "base/alloc.h"
 #include "base/error.h"
 #include "base/struct_size.h"
-#include "history/incidents.h"
+#include "history/history_events.h"
 #include "history/restore.h"
 #include "history/walk_directory.h"
 #include "history/walk_frames.h"
@@ -60,7 +60,7 @@ static blitzdb_status walk_through(struct bzd_walk *walk, const struct request *
         return status;
     bzd_error_clear(&walk->error);
     return request->out_path != NULL ? bzd_restore(walk, request->out_path, request->first)
-                                     : bzd_incidents_list(walk, request->first, request->last);
+                                     : bzd_history_events_list(walk, request->first, request->last);
 }
 
 static blitzdb_status serve(const struct request *request, const blitzdb_history_options *given) {

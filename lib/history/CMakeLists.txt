@@ -5,5 +5,5 @@ target_sources(
             walk.c
             walk_directory.c
             walk_frames.c
-            incidents.c
+            history_events.c
             restore.c)

@@ -50,7 +50,7 @@ static blitzdb_status rebuild(struct bzd_walk *walk) {
     do
         status = bzd_walk_run(walk, --base);
     while (status == BLITZDB_CORRUPT && !walk->has_loaded && base > 0);
-    if (status != BLITZDB_OK || walk->has_arrived)
+    if (status != BLITZDB_OK || walk->has_reached_target)
         return status;
     return refuse(walk, walk->base_ends[walk->base_count - 1] > walk->target ? "it is in a gap of the log"
                                                                              : "the log ends before it");

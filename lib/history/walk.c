@@ -16,7 +16,7 @@ blitzdb_status bzd_walk_run(struct bzd_walk *walk, size_t base) {
     drop_store(walk);
     memset(&walk->store, 0, sizeof walk->store);
     bzd_error_clear(&walk->error);
-    walk->has_loaded = walk->has_arrived = false;
+    walk->has_loaded = walk->has_reached_target = false;
     walk->position = walk->records = 0;
     blitzdb_status status = bzd_store_init(&walk->store, &walk->env, SHARDS, false);
     walk->has_store = status == BLITZDB_OK;
@@ -33,7 +33,7 @@ void bzd_walk_deinit(struct bzd_walk *walk) {
 blitzdb_status bzd_walk_take_record(void *user, const struct bzd_record *record) {
     struct bzd_walk *walk = user;
     walk->records++;
-    if (walk->see == NULL || bzd_record_is_map(record->type))
+    if (walk->visit == NULL || bzd_record_is_map(record->type))
         return bzd_store_apply(&walk->store, record);
     /* A walk that only lists events stores no values. It keeps only the PART records that a later JOIN may
      * reassemble into log records. */
@@ -50,15 +50,15 @@ blitzdb_status bzd_walk_begin_log(struct bzd_walk *walk, uint64_t position) {
     if (end == UINT64_MAX)
         end = timeline->count > 0 ? timeline->marks[timeline->count - 1].position : 0;
     walk->has_loaded = true;
-    walk->has_arrived = position >= walk->target;
+    walk->has_reached_target = position >= walk->target;
     walk->log_start = walk->position = position;
     walk->records = 0;
     return bzd_progress_begin(&walk->progress, BLITZDB_PHASE_LOG, end > position ? end - position : 0);
 }
 
 static blitzdb_status take_logged(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position) {
-    if (walk->see != NULL)
-        walk->see(walk, record, position);
+    if (walk->visit != NULL)
+        walk->visit(walk, record, position);
     return bzd_walk_take_record(walk, record);
 }
 
@@ -106,6 +106,6 @@ blitzdb_status bzd_walk_take_group(struct bzd_walk *walk, const struct bzd_wal_g
     if (status != BLITZDB_OK)
         return status;
     walk->position = group_end;
-    walk->has_arrived = group_end >= walk->target;
+    walk->has_reached_target = group_end >= walk->target;
     return bzd_progress_note(&walk->progress, group_end - walk->log_start, walk->records);
 }

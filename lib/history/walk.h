@@ -22,7 +22,7 @@ struct bzd_walk;
  * Is called for each record of the log before the record is applied. `position` is the start of the change or
  * transaction that contains the record.
  */
-typedef void (*bzd_walk_see_fn)(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position);
+typedef void (*bzd_walk_visit_fn)(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position);
 
 /** The state of a walk. The structure is too large for the stack. */
 struct bzd_walk {
@@ -36,15 +36,15 @@ struct bzd_walk {
     size_t base_count;
     struct bzd_manifest manifest;           /**< only for a directory */
     struct bzd_buffer marks, ends, serials; /**< storage for the arrays, when a directory is read */
-    /** Reads a base and the log after it, until the log ends or `target` is reached (`has_arrived`). */
+    /** Reads a base and the log after it, until the log ends or `has_reached_target` is set. */
     blitzdb_status (*read)(struct bzd_walk *walk, size_t base);
     /* The caller sets these fields before a run. */
-    uint64_t target;     /**< No change that ends after this position is applied. */
-    bzd_walk_see_fn see; /**< If this is set, the store gets no keys, but only the keyspace map. */
+    uint64_t target;         /**< No change that ends after this position is applied. */
+    bzd_walk_visit_fn visit; /**< If this is set, the store gets no keys, but only the keyspace map. */
     void *user;
     /* These fields are the state of a run. */
     struct bzd_store store;
-    bool has_store, has_loaded, has_arrived;
+    bool has_store, has_loaded, has_reached_target;
     uint64_t log_start; /**< the position at which the log of the base begins */
     uint64_t position;  /**< the end of the last WAL group that was read */
     uint64_t records;

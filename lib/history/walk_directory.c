@@ -44,7 +44,7 @@ static blitzdb_status load_snapshot(struct bzd_walk *walk, uint64_t serial) {
     if (status == BLITZDB_OK)
         status = bzd_progress_begin(&walk->progress, BLITZDB_PHASE_SNAPSHOT, reader.file.size);
     if (status == BLITZDB_OK)
-        status = walk->see != NULL
+        status = walk->visit != NULL
                      ? read_wide_map(walk, &reader)
                      : bzd_loader_run(&reader, &walk->store, 1, &walk->progress, &info, &walk->error);
     bzd_snapshot_reader_close(&reader);
@@ -81,7 +81,7 @@ static blitzdb_status read_groups(struct bzd_walk *walk, struct bzd_wal_segment 
         return bzd_file_reader_corrupt(&segment->file, segment->file.size,
                                        "the log after this segment is missing", &walk->error);
     segment->offset += walk->position - segment->start;
-    while (status == BLITZDB_OK && walk->position < end && !walk->has_arrived) {
+    while (status == BLITZDB_OK && walk->position < end && !walk->has_reached_target) {
         const uint64_t offset = segment->offset;
         struct bzd_wal_group group;
         const char *fault;
@@ -122,7 +122,7 @@ static blitzdb_status read_log(struct bzd_walk *walk) {
     if (status != BLITZDB_OK)
         return bzd_error_set(&walk->error, status, segments.failure, "listing %s", walk->dir);
     bool is_missing = walk->position < log_end;
-    for (size_t i = 0; i < segments.count && status == BLITZDB_OK && !walk->has_arrived; i++) {
+    for (size_t i = 0; i < segments.count && status == BLITZDB_OK && !walk->has_reached_target; i++) {
         const uint64_t next = i + 1 < segments.count ? segments.numbers[i + 1] : UINT64_MAX;
         const uint64_t end = next < log_end ? next : log_end;
         if (segments.numbers[i] > walk->position || walk->position >= end)
@@ -131,7 +131,7 @@ static blitzdb_status read_log(struct bzd_walk *walk) {
         status = read_segment(walk, segments.numbers[i], end);
     }
     bzd_listing_deinit(&segments);
-    if (is_missing && !walk->has_arrived)
+    if (is_missing && !walk->has_reached_target)
         return bzd_error_set(&walk->error, BLITZDB_CORRUPT, 0,
                              "the WAL segment with position %" PRIu64 " is missing", walk->position);
     return status;

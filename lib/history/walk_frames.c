@@ -50,7 +50,7 @@ static int receive(void *user, const void *bytes, size_t size) {
     struct bzd_buffer *arrived = &receiver->arrived;
     if (bytes == NULL)
         arrived->size = 0;
-    for (size_t at = 0; receiver->status == BLITZDB_OK && !receiver->walk->has_arrived;) {
+    for (size_t at = 0; receiver->status == BLITZDB_OK && !receiver->walk->has_reached_target;) {
         struct bzd_frame frame;
         size_t missing = 0;
         receiver->status = bzd_frame_decode(bzd_slice_of(arrived->data, arrived->size), &frame, &missing);
@@ -83,7 +83,7 @@ static blitzdb_status read_base(struct bzd_walk *walk, size_t base) {
         return bzd_error_set(&walk->error, BLITZDB_CORRUPT, 0,
                              "the history in %s is damaged after position %" PRIu64, walk->dir,
                              walk->position);
-    return receiver.status != BLITZDB_OK || walk->has_arrived ? receiver.status : status;
+    return receiver.status != BLITZDB_OK || walk->has_reached_target ? receiver.status : status;
 }
 
 void bzd_walk_frames_open(struct bzd_walk *walk) {

@@ -3,7 +3,7 @@
  * burst. The windows directly before and after them also belong to it, because a burst need not begin or end
  * at the boundary of a window.
  */
-#include "history/incidents.h"
+#include "history/history_events.h"
 
 #include "types/edit.h"
 
@@ -67,7 +67,7 @@ static void end_window(struct bzd_walk *walk, bool ends_burst) {
     listing->is_large = false;
 }
 
-static void see_deletion(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position) {
+static void visit_deletion(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position) {
     struct listing *listing = walk->user;
     const struct bzd_timeline *timeline = &walk->timeline;
     int64_t time_ms = time_of_change(timeline, position);
@@ -92,7 +92,7 @@ static void report_in_order(struct bzd_walk *walk, const blitzdb_history_event *
     report(walk, event);
 }
 
-static void see_edits(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position) {
+static void visit_edits(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position) {
     const struct listing *listing = walk->user;
     struct bzd_cursor edits = bzd_cursor_over(record->value);
     struct bzd_edit edit;
@@ -116,7 +116,7 @@ static void report_flush(struct bzd_walk *walk, uint32_t kind, uint64_t stored, 
  * Reports the swapped keyspaces, which it finds by applying the new keyspace map. The walk applies the same
  * map again afterwards.
  */
-static void see_map(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position) {
+static void visit_map(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position) {
     struct bzd_keyspaces *keyspaces = &walk->store.keyspaces;
     uint16_t before[BLITZDB_KEYSPACES_MAX];
     if (!bzd_map_record_is_valid(record))
@@ -135,18 +135,18 @@ static void see_map(struct bzd_walk *walk, const struct bzd_record *record, uint
     }
 }
 
-static void see(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position) {
+static void visit(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position) {
     struct listing *listing = walk->user;
     if (position < listing->first)
         return;
     if (bzd_record_is_copy(record->type))
         listing->copied_at = position;
     else if (record->type == BZD_RECORD_DEL && position != listing->copied_at) /* It is not a rename. */
-        see_deletion(walk, record, position);
+        visit_deletion(walk, record, position);
     else if (record->type == BZD_RECORD_EDIT)
-        see_edits(walk, record, position);
+        visit_edits(walk, record, position);
     else if (bzd_record_is_map(record->type))
-        see_map(walk, record, position);
+        visit_map(walk, record, position);
     else if (record->type == BZD_RECORD_WIDE_FLUSH)
         report_flush(walk, BLITZDB_HISTORY_FLUSH, record->number, position);
     else if (record->type == BZD_RECORD_FLUSH && record->number == BZD_FLUSH_ALL)
@@ -169,14 +169,14 @@ static blitzdb_history_point last_point(const struct bzd_walk *walk, uint64_t po
     return last;
 }
 
-blitzdb_status bzd_incidents_list(struct bzd_walk *walk, blitzdb_history_point *first_out,
-                                  blitzdb_history_point *last_out) {
+blitzdb_status bzd_history_events_list(struct bzd_walk *walk, blitzdb_history_point *first_out,
+                                       blitzdb_history_point *last_out) {
     const uint64_t deletions_min = walk->options.deletions_min;
     struct listing listing = {.deletions_min = deletions_min != 0 ? deletions_min : DELETIONS_MIN};
     blitzdb_history_event gap = {0};
     blitzdb_status status = BLITZDB_OK;
     bool has_range = false;
-    walk->see = see;
+    walk->visit = visit;
     walk->user = &listing;
     walk->target = UINT64_MAX;
     for (size_t base = 0; base < walk->base_count; base++) {
