@@ -38,17 +38,18 @@ blitzdb_status bzd_key_range_read(const blitzdb_key_range *given, blitzdb_key_ra
 
 /** Moves one bound of a walk to `key`, if the key is given and that narrows the range. */
 static void narrow_walk(struct bzd_key_walk *walk, struct bzd_slice key, bool is_high, bool is_left_out) {
-    const struct bzd_key_gap gap = {key, is_high == is_left_out ? BZD_GAP_BEFORE : BZD_GAP_AFTER};
-    struct bzd_key_gap *end = is_high ? &walk->high : &walk->low;
-    if (key.data != NULL && bzd_key_gap_precedes(&gap, end) == is_high)
-        *end = gap;
+    const struct bzd_key_bound bound = {key,
+                                        is_high == is_left_out ? BZD_KEY_BOUND_BEFORE : BZD_KEY_BOUND_AFTER};
+    struct bzd_key_bound *end = is_high ? &walk->high : &walk->low;
+    if (key.data != NULL && bzd_key_bound_precedes(&bound, end) == is_high)
+        *end = bound;
 }
 
 static void aim_walk(struct bzd_key_walk *walk, const blitzdb_key_range *range) {
     const struct bzd_slice prefix = {range->prefix != NULL ? range->prefix : "", range->prefix_size};
     uint32_t flags = range->flags;
-    walk->low = (struct bzd_key_gap){prefix, BZD_GAP_BEFORE};
-    walk->high = (struct bzd_key_gap){prefix, BZD_GAP_AFTER_ALL};
+    walk->low = (struct bzd_key_bound){prefix, BZD_KEY_BOUND_BEFORE};
+    walk->high = (struct bzd_key_bound){prefix, BZD_KEY_BOUND_AFTER_PREFIX};
     walk->is_reverse = (flags & BLITZDB_KEYS_REVERSE) != 0;
     walk->left = range->limit;
     narrow_walk(walk, bzd_slice_of(range->low, range->low_size), false, flags & BLITZDB_KEYS_WITHOUT_LOW);

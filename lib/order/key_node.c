@@ -18,15 +18,16 @@ static inline size_t equal_bytes(const uint8_t *a, const uint8_t *b, size_t size
     return at;
 }
 
-bool bzd_key_gap_precedes(const struct bzd_key_gap *gap, const struct bzd_key_gap *other) {
-    const uint8_t *a = gap->key.data, *b = other->key.data;
-    size_t size = gap->key.size < other->key.size ? gap->key.size : other->key.size;
+bool bzd_key_bound_precedes(const struct bzd_key_bound *bound, const struct bzd_key_bound *other) {
+    const uint8_t *a = bound->key.data, *b = other->key.data;
+    size_t size = bound->key.size < other->key.size ? bound->key.size : other->key.size;
     size_t at = equal_bytes(a, b, size);
     if (at < size)
         return a[at] < b[at];
-    if (gap->key.size == other->key.size)
-        return gap->side < other->side;
-    return size == gap->key.size ? gap->side != BZD_GAP_AFTER_ALL : other->side == BZD_GAP_AFTER_ALL;
+    if (bound->key.size == other->key.size)
+        return bound->side < other->side;
+    return size == bound->key.size ? bound->side != BZD_KEY_BOUND_AFTER_PREFIX
+                                   : other->side == BZD_KEY_BOUND_AFTER_PREFIX;
 }
 
 blitzdb_status bzd_key_cell_init(struct bzd_key_cell *cell, struct bzd_heap *heap, struct bzd_slice key) {
@@ -88,20 +89,20 @@ void bzd_key_node_read(struct bzd_key_node *node, unsigned index, struct bzd_key
 }
 
 unsigned bzd_key_node_rank(struct bzd_key_node *node, const struct bzd_heap *heap,
-                           const struct bzd_key_gap *gap) {
-    const uint8_t *text = bzd_key_node_text(node), *wanted = gap->key.data;
+                           const struct bzd_key_bound *bound) {
+    const uint8_t *text = bzd_key_node_text(node), *wanted = bound->key.data;
     size_t prefix = node->starts[0];
-    struct bzd_key_gap before = {{text, prefix}, BZD_GAP_BEFORE};
-    if (gap->key.size < prefix || equal_bytes(text, wanted, prefix) < prefix)
-        return bzd_key_gap_precedes(&before, gap) ? node->count : 0;
-    const struct bzd_key_gap rest = {{wanted + prefix, gap->key.size - prefix}, gap->side};
+    struct bzd_key_bound before = {{text, prefix}, BZD_KEY_BOUND_BEFORE};
+    if (bound->key.size < prefix || equal_bytes(text, wanted, prefix) < prefix)
+        return bzd_key_bound_precedes(&before, bound) ? node->count : 0;
+    const struct bzd_key_bound rest = {{wanted + prefix, bound->key.size - prefix}, bound->side};
     unsigned low = 0;
     for (unsigned high = node->count; low < high;) {
         unsigned middle = (low + high) / 2;
         size_t start = node->starts[middle];
         before.key =
             rest_of_key(heap, text + start, node->starts[middle + 1] - start - node->link_size, prefix);
-        if (bzd_key_gap_precedes(&before, &rest))
+        if (bzd_key_bound_precedes(&before, &rest))
             low = middle + 1;
         else
             high = middle;
@@ -151,7 +152,7 @@ static size_t key_run_size(const struct bzd_key_run *run) {
 }
 
 bzd_ref bzd_key_node_pack(struct bzd_heap *heap, const struct bzd_key_run runs[2],
-                          const struct bzd_key_cell *coming) {
+                          const struct bzd_key_cell *new_cell) {
     unsigned count = runs[0].end - runs[0].begin + runs[1].end - runs[1].begin;
     size_t prefix = 0, link_size = runs->node->link_size;
     size_t size = key_run_size(&runs[0]) + key_run_size(&runs[1]);
@@ -161,9 +162,9 @@ bzd_ref bzd_key_node_pack(struct bzd_heap *heap, const struct bzd_key_run runs[2
         read_of_runs(runs, count - 1, &last);
         prefix = bzd_key_cell_shares(&cell, last.bytes, last.size);
     }
-    if (coming != NULL) {
-        prefix = bzd_key_cell_shares(coming, cell.bytes, prefix);
-        size += coming->size + link_size - prefix;
+    if (new_cell != NULL) {
+        prefix = bzd_key_cell_shares(new_cell, cell.bytes, prefix);
+        size += new_cell->size + link_size - prefix;
     }
     bzd_ref ref = alloc_key_node(heap, key_node_size(count + 1, prefix + size - count * prefix), link_size);
     if (ref == 0)

@@ -43,12 +43,12 @@ struct bzd_key_run {
 };
 
 /** A position between keys: just before a key, just after it, or after all keys that begin with it. */
-struct bzd_key_gap {
+struct bzd_key_bound {
     struct bzd_slice key;
-    enum { BZD_GAP_BEFORE, BZD_GAP_AFTER, BZD_GAP_AFTER_ALL } side;
+    enum { BZD_KEY_BOUND_BEFORE, BZD_KEY_BOUND_AFTER, BZD_KEY_BOUND_AFTER_PREFIX } side;
 };
 
-bool bzd_key_gap_precedes(const struct bzd_key_gap *gap, const struct bzd_key_gap *other);
+bool bzd_key_bound_precedes(const struct bzd_key_bound *bound, const struct bzd_key_bound *other);
 
 /** Makes a cell for a key, with a blob if the key is long. It may return NO_MEMORY. */
 blitzdb_status bzd_key_cell_init(struct bzd_key_cell *cell, struct bzd_heap *heap, struct bzd_slice key);
@@ -70,19 +70,19 @@ static inline uint8_t *bzd_key_node_link(struct bzd_key_node *node, unsigned ind
 /** Returns the node that a link refers to. */
 struct bzd_key_node *bzd_key_node_at(const struct bzd_heap *heap, const uint8_t *link);
 void bzd_key_node_read(struct bzd_key_node *node, unsigned index, struct bzd_key_cell *cell_out);
-/** Returns the number of cells before a gap. */
+/** Returns the number of cells before a bound. */
 unsigned bzd_key_node_rank(struct bzd_key_node *node, const struct bzd_heap *heap,
-                           const struct bzd_key_gap *gap);
+                           const struct bzd_key_bound *bound);
 
 /** Creates an empty node. Returns 0 if there is no memory. */
 bzd_ref bzd_key_node_create(struct bzd_heap *heap, bool is_leaf);
 /**
- * Creates a node from two ranges of cells. The second range may be zeroed. If `coming` is not NULL, the node
- * also has room to insert that cell. The reference counts of blobs do not change. Returns 0 if there is no
- * memory.
+ * Creates a node from two ranges of cells. The second range may be zeroed. If `new_cell` is not NULL, the
+ * node also has room to insert that cell. The reference counts of blobs do not change. Returns 0 if there is
+ * no memory.
  */
 bzd_ref bzd_key_node_pack(struct bzd_heap *heap, const struct bzd_key_run runs[2],
-                          const struct bzd_key_cell *coming);
+                          const struct bzd_key_cell *new_cell);
 /** Frees a node, but not its children or blobs. `ref` may be 0. */
 void bzd_key_node_free(struct bzd_heap *heap, bzd_ref ref);
 /** Frees the node that a link refers to, and points the link to `ref`. */

@@ -79,7 +79,7 @@ static blitzdb_status put_key(struct bzd_heap *heap, uint8_t *link, unsigned ind
 }
 
 blitzdb_status bzd_key_tree_add(struct bzd_key_tree *tree, struct bzd_slice key) {
-    const struct bzd_key_gap after = {key, BZD_GAP_AFTER};
+    const struct bzd_key_bound after = {key, BZD_KEY_BOUND_AFTER};
     struct bzd_heap *heap = tree->heap;
     uint8_t *link = tree->root;
     for (bool has_room = prepare_key_root(tree); has_room;) {
@@ -115,7 +115,7 @@ static void merge_key_children(struct bzd_heap *heap, struct bzd_key_node *node,
 
 /** Removes a key from the subtree at `link`, and returns the number of cells that its top node has left. */
 static unsigned remove_key_below(struct bzd_heap *heap, const uint8_t *link,
-                                 const struct bzd_key_gap *after) {
+                                 const struct bzd_key_bound *after) {
     struct bzd_key_node *node = load_key_node(heap, link);
     unsigned rank = bzd_key_node_rank(node, heap, after);
     if (node->link_size > 0) {
@@ -131,7 +131,8 @@ static unsigned remove_key_below(struct bzd_heap *heap, const uint8_t *link,
 void bzd_key_tree_remove(struct bzd_key_tree *tree, struct bzd_slice key) {
     if (bzd_load_u64(tree->root) == 0)
         return;
-    unsigned rest = remove_key_below(tree->heap, tree->root, &(struct bzd_key_gap){key, BZD_GAP_AFTER});
+    unsigned rest =
+        remove_key_below(tree->heap, tree->root, &(struct bzd_key_bound){key, BZD_KEY_BOUND_AFTER});
     struct bzd_key_node *root = bzd_key_node_at(tree->heap, tree->root);
     if (rest == 0)
         bzd_key_node_replace(tree->heap, tree->root, 0);
@@ -215,6 +216,6 @@ static void walk_keys_below(const struct bzd_heap *heap, struct bzd_key_node *no
 }
 
 void bzd_key_tree_walk(const struct bzd_key_tree *tree, struct bzd_key_walk *walk) {
-    if (bzd_load_u64(tree->root) != 0 && bzd_key_gap_precedes(&walk->low, &walk->high))
+    if (bzd_load_u64(tree->root) != 0 && bzd_key_bound_precedes(&walk->low, &walk->high))
         walk_keys_below(tree->heap, bzd_key_node_at(tree->heap, tree->root), true, true, walk);
 }

@@ -19,11 +19,11 @@ struct bzd_key_tree {
 };
 
 /**
- * An iteration over the keys between two positions (`struct bzd_key_gap`). The starting position is not read
- * after the first key has been passed to `fn`.
+ * An iteration over the keys between two positions (`struct bzd_key_bound`). The starting position is not
+ * read after the first key has been passed to `fn`.
  */
 struct bzd_key_walk {
-    struct bzd_key_gap low, high;
+    struct bzd_key_bound low, high;
     bool is_reverse;
     /**
      * The number of keys that may still be passed to `fn`. It is decremented before each call, and `fn` may
