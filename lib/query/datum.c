@@ -47,7 +47,7 @@ int bzd_datum_compare(const blitzdb_datum *a, const blitzdb_datum *b) {
  * Returns the code of the number, or else that of an adjacent value if the format cannot represent the
  * number.
  */
-static uint64_t code_beside(const blitzdb_datum *number, uint32_t format) {
+static uint64_t adjacent_code(const blitzdb_datum *number, uint32_t format) {
     if (format == BLITZDB_NUMBER_FLOATING)
         return bzd_code_of_real(number->real);
     bool is_signed = format == BLITZDB_NUMBER_SIGNED;
@@ -62,7 +62,7 @@ static uint64_t code_beside(const blitzdb_datum *number, uint32_t format) {
 bool bzd_datum_bound(const blitzdb_datum *number, uint32_t format, int side, bool is_excluded,
                      uint64_t *code_out) {
     blitzdb_datum beside;
-    uint64_t code = code_beside(number, format);
+    uint64_t code = adjacent_code(number, format);
     bzd_datum_of_code(format, code, &beside);
     bool is_inside = side * bzd_datum_compare(&beside, number) >= (is_excluded ? 1 : 0);
     *code_out = is_inside ? code : code + (uint64_t)side;

@@ -242,7 +242,7 @@ struct row_receiver {
  * Marks the key of a row as used, and passes the row to the caller. This keeps LRU and LFU from evicting
  * documents that are read only by queries.
  */
-static int mark_and_pass_on(void *user, const blitzdb_row *row) {
+static int mark_and_forward(void *user, const blitzdb_row *row) {
     const struct row_receiver *receiver = user;
     const blitzdb *db = receiver->db;
     const struct bzd_slice key = bzd_slice_of(row->key.data, row->key.size);
@@ -261,5 +261,5 @@ blitzdb_status blitzdb_query_execute(blitzdb *db, const blitzdb_query *query, bl
     struct bzd_execution execution;
     struct row_receiver receiver = {db, fn, user};
     const bool marks = db != NULL && fn != NULL && db->core->tracks_use;
-    return bzd_query_execute(&execution, db, query, marks ? mark_and_pass_on : fn, marks ? &receiver : user);
+    return bzd_query_execute(&execution, db, query, marks ? mark_and_forward : fn, marks ? &receiver : user);
 }

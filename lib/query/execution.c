@@ -20,7 +20,7 @@ bool bzd_execution_fail(struct bzd_execution *execution, blitzdb_status status, 
     return false;
 }
 
-bool bzd_execution_exhaust(struct bzd_execution *execution) {
+bool bzd_execution_fail_over_budget(struct bzd_execution *execution) {
     return bzd_execution_fail(execution, BLITZDB_TOO_LARGE, NULL,
                               "the query must examine more keys; raise its effort");
 }

@@ -68,13 +68,13 @@ static inline bool bzd_execution_step(struct bzd_execution *execution, uint64_t 
 }
 
 /** Fails the query because its `effort` is used up, and returns false. */
-bool bzd_execution_exhaust(struct bzd_execution *execution);
+bool bzd_execution_fail_over_budget(struct bzd_execution *execution);
 
 /** Counts work of a text search against the query's `effort`. Returns false if the query has failed. */
 static inline bool bzd_execution_spend(struct bzd_execution *execution, uint64_t postings) {
     execution->postings += postings;
     if (execution->query.effort != 0 && execution->postings / BZD_POSTINGS_PER_KEY > execution->query.effort)
-        return bzd_execution_exhaust(execution);
+        return bzd_execution_fail_over_budget(execution);
     return bzd_execution_step(execution, 1 + postings / BZD_POSTINGS_PER_KEY);
 }
 

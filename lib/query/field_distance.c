@@ -5,9 +5,9 @@
 #include "base/prefetch.h"
 
 enum {
-    LEAD_BYTES = 8192, /* how far prefetching runs ahead of the distance computation */
-    LEAD_MAX = 16,     /* the maximum of that distance, in vectors */
-    ANCHOR_END = 32,   /* with a typical key, where the reference to a hash's pages ends in its entry */
+    PREFETCH_BYTES = 8192,     /* how far prefetching runs ahead of the distance computation */
+    PREFETCH_VECTORS_MAX = 16, /* the maximum of that distance, in vectors */
+    ANCHOR_END = 32, /* with a typical key, where the reference to a hash's pages ends in its entry */
 };
 
 /** Sets the vector or point from which to measure. Returns an error text, or NULL on success. */
@@ -103,7 +103,7 @@ prefetch_hashes(const struct bzd_heap *heap, const uint8_t *const entries[], uns
 static inline __attribute__((always_inline)) void
 prefetch_vectors(const blitzdb_field *field, const struct bzd_slice blocks[], unsigned count) {
     for (unsigned i = 0; i < count; i++)
-        for (size_t at = 0; blocks[i].data != NULL && at < field->size + 64 && at < LEAD_BYTES; at += 64)
+        for (size_t at = 0; blocks[i].data != NULL && at < field->size + 64 && at < PREFETCH_BYTES; at += 64)
             bzd_prefetch_outer((const uint8_t *)blocks[i].data + field->offset + at);
 }
 
@@ -112,9 +112,11 @@ prefetch_vectors(const blitzdb_field *field, const struct bzd_slice blocks[], un
 static void measure_vectors(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
                             uint64_t keys, double distances_out[]) {
     const struct bzd_field field = *measure->field; /* A local copy need not be reloaded after stores. */
-    const unsigned lead = field.is.size > LEAD_BYTES / LEAD_MAX ? 1 + LEAD_BYTES / field.is.size : LEAD_MAX;
+    const unsigned lead = field.is.size > PREFETCH_BYTES / PREFETCH_VECTORS_MAX
+                              ? 1 + PREFETCH_BYTES / field.is.size
+                              : PREFETCH_VECTORS_MAX;
     const uint8_t *entries[2 * BZD_KEY_BATCH_MAX];
-    struct bzd_slice blocks[BZD_KEY_BATCH_MAX + LEAD_MAX];
+    struct bzd_slice blocks[BZD_KEY_BATCH_MAX + PREFETCH_VECTORS_MAX];
     const unsigned count = list_entries(batch, keys, entries);
     if (field.source.data != NULL && batch->started != keys)
         bzd_key_batch_load(batch, keys, true);

@@ -6,8 +6,8 @@
 /** The values of one GROUP column for the keys of a batch. */
 struct bzd_group_key {
     size_t column;
-    uint64_t having;
-    uint64_t unsure; /* the keys whose code does not identify the value; `bytes` is set for them */
+    uint64_t present;
+    uint64_t ambiguous; /* the keys whose code does not identify the value; `bytes` is set for them */
     uint64_t codes[BZD_KEY_BATCH_MAX];
     struct bzd_slice bytes[BZD_KEY_BATCH_MAX];
 };
@@ -31,20 +31,20 @@ static void read_words(struct bzd_group_key *group_key, const struct bzd_field *
     const bool is_coded = field == batch->coded && field->is.kind == BLITZDB_FIELD_WORD;
     const bool is_folded = bzd_words_are_folded(&field->is);
     if (field->is.kind == BLITZDB_FIELD_POINT)
-        keys = bzd_key_batch_having(batch, keys, field);
-    group_key->having = is_coded ? keys : bzd_key_batch_bytes(batch, keys, field, group_key->bytes);
-    group_key->unsure = is_folded ? group_key->having : 0;
-    for (uint64_t left = group_key->having; !is_folded && left != 0;) {
+        keys = bzd_key_batch_with_field(batch, keys, field);
+    group_key->present = is_coded ? keys : bzd_key_batch_bytes(batch, keys, field, group_key->bytes);
+    group_key->ambiguous = is_folded ? group_key->present : 0;
+    for (uint64_t left = group_key->present; !is_folded && left != 0;) {
         unsigned i = bzd_key_batch_next(&left);
         group_key->codes[i] = is_coded ? batch->pairs[i].code : bzd_code_of_word(field, group_key->bytes[i]);
-        group_key->unsure |= (uint64_t)!code_holds_word(&batch->execution->view, field, group_key->codes[i])
-                             << i;
+        group_key->ambiguous |=
+            (uint64_t)!code_holds_word(&batch->execution->view, field, group_key->codes[i]) << i;
     }
     if (is_coded)
-        bzd_key_batch_bytes(batch, group_key->unsure, field, group_key->bytes);
+        bzd_key_batch_bytes(batch, group_key->ambiguous, field, group_key->bytes);
     /* All spellings of a case-insensitive word have the same code and would collide, so the bytes are hashed
      * instead. */
-    for (uint64_t left = group_key->having; is_folded && left != 0;) {
+    for (uint64_t left = group_key->present; is_folded && left != 0;) {
         unsigned i = bzd_key_batch_next(&left);
         group_key->codes[i] = bzd_heap_hash(batch->execution->view.heap, group_key->bytes[i]);
     }
@@ -53,20 +53,21 @@ static void read_words(struct bzd_group_key *group_key, const struct bzd_field *
 static void read_group_key(struct bzd_group_key *group_key, const struct bzd_field *field,
                            struct bzd_key_batch *batch, uint64_t keys) {
     if (is_number(field))
-        group_key->having = bzd_key_batch_numbers(batch, keys, field, group_key->codes);
+        group_key->present = bzd_key_batch_numbers(batch, keys, field, group_key->codes);
     else
         read_words(group_key, field, batch, keys);
-    for (keys ^= group_key->having; keys != 0;)
+    for (keys ^= group_key->present; keys != 0;)
         group_key->codes[bzd_key_batch_next(&keys)] = 0;
 }
 
-static bool belongs(const struct bzd_grouping *grouping, const struct bzd_row_group *group, unsigned key) {
+static bool is_in_group(const struct bzd_grouping *grouping, const struct bzd_row_group *group,
+                        unsigned key) {
     for (size_t i = 0; i < grouping->group_key_count; i++) {
         const struct bzd_group_key *group_key = &grouping->group_keys[i];
         const struct bzd_accumulator *accumulator = &group->accumulators[group_key->column];
         if (accumulator->code != group_key->codes[key] ||
-            accumulator->count != (group_key->having >> key & 1) ||
-            ((group_key->unsure >> key & 1) != 0 &&
+            accumulator->count != (group_key->present >> key & 1) ||
+            ((group_key->ambiguous >> key & 1) != 0 &&
              !bzd_slice_equal(accumulator->bytes, group_key->bytes[key])))
             return false;
     }
@@ -81,7 +82,7 @@ static struct bzd_row_group *add_group(struct bzd_grouping *grouping, const uint
     for (size_t i = 0; i < grouping->group_key_count; i++) {
         const struct bzd_group_key *group_key = &grouping->group_keys[i];
         group->accumulators[group_key->column] =
-            (struct bzd_accumulator){.count = group_key->having >> key & 1,
+            (struct bzd_accumulator){.count = group_key->present >> key & 1,
                                      .code = group_key->codes[key],
                                      .bytes = group_key->bytes[key]};
     }
@@ -102,7 +103,7 @@ static struct bzd_row_group *find_group(struct bzd_grouping *grouping, const uin
         struct bzd_lookup_slot *slot = bzd_lookup_table_next(&grouping->table, hash, &at);
         if (slot->hash == 0)
             *slot = (struct bzd_lookup_slot){hash, add_group(grouping, entry, key)};
-        else if (!belongs(grouping, slot->item, key))
+        else if (!is_in_group(grouping, slot->item, key))
             continue;
         return slot->item;
     }
@@ -120,7 +121,7 @@ static bool find_groups(struct bzd_grouping *grouping, struct bzd_key_batch *bat
     const bool are_sorted = grouping->columns->all[grouping->group_keys->column].field == batch->coded;
     for (struct bzd_row_group *group = NULL; keys != 0;) {
         unsigned i = bzd_key_batch_next(&keys);
-        if (!are_sorted || group == NULL || !belongs(grouping, group, i))
+        if (!are_sorted || group == NULL || !is_in_group(grouping, group, i))
             group = find_group(grouping, batch->pairs[i].entry, i);
         if (group == NULL)
             return false;
@@ -177,7 +178,8 @@ static void add_column(const struct bzd_grouping *grouping, size_t index, struct
     const struct bzd_column column = grouping->columns->all[index];
     struct bzd_row_group *const *groups = grouping->of_keys;
     if (column.kind == BLITZDB_COLUMN_COUNT) {
-        for (keys = column.field != NULL ? bzd_key_batch_having(batch, keys, column.field) : keys; keys != 0;)
+        for (keys = column.field != NULL ? bzd_key_batch_with_field(batch, keys, column.field) : keys;
+             keys != 0;)
             groups[bzd_key_batch_next(&keys)]->accumulators[index].count++;
     } else if (is_number(column.field)) {
         add_numbers(grouping, index, batch, keys);

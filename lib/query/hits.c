@@ -43,15 +43,15 @@ static void merge(struct bzd_hits *hits, size_t first, size_t second, bool takes
 }
 
 void bzd_hits_unite(struct bzd_hits *hits, const struct bzd_union *of, size_t begin, size_t end,
-                    struct bzd_hit_scope among) {
+                    struct bzd_hit_scope candidates) {
     if (end - begin == 1)
-        of->push(hits, of->operands, begin, among);
+        of->push(hits, of->operands, begin, candidates);
     if (end - begin <= 1 || hits->execution->status != BLITZDB_OK)
         return;
     const size_t first = hits->top, middle = begin + (end - begin) / 2;
-    bzd_hits_unite(hits, of, begin, middle, among);
+    bzd_hits_unite(hits, of, begin, middle, candidates);
     const size_t second = hits->top;
-    bzd_hits_unite(hits, of, middle, end, among);
+    bzd_hits_unite(hits, of, middle, end, candidates);
     merge(hits, first, second, of->takes_maximum);
 }
 
@@ -66,13 +66,13 @@ void bzd_hits_narrow(struct bzd_hits *hits, size_t first, size_t second) {
     hits->top = to;
 }
 
-void bzd_hits_negate(struct bzd_hits *hits, size_t first, struct bzd_hit_scope among) {
+void bzd_hits_negate(struct bzd_hits *hits, size_t first, struct bzd_hit_scope candidates) {
     const size_t end = hits->top;
     size_t at = first, to = end;
-    hits->top = bzd_hits_reserve(hits, among.count) ? end : first;
+    hits->top = bzd_hits_reserve(hits, candidates.count) ? end : first;
     if (hits->execution->status != BLITZDB_OK)
         return;
-    for (size_t i = among.first; i < among.first + among.count; i++)
+    for (size_t i = candidates.first; i < candidates.first + candidates.count; i++)
         if (at < end && hits->all[at].document == hits->all[i].document)
             at++;
         else
@@ -95,26 +95,26 @@ static size_t count_before(const struct bzd_hit *list, size_t count, uint32_t do
 }
 
 void bzd_hits_push_from(struct bzd_hits *hits, const struct bzd_hit *list, size_t count,
-                        struct bzd_hit_scope among) {
-    size_t at = count_before(list, count, among.from);
-    const size_t end = count_before(list, count, among.to);
-    if (at == end || !bzd_hits_reserve(hits, among.count > 0 ? among.count : end - at))
+                        struct bzd_hit_scope candidates) {
+    size_t at = count_before(list, count, candidates.from);
+    const size_t end = count_before(list, count, candidates.to);
+    if (at == end || !bzd_hits_reserve(hits, candidates.count > 0 ? candidates.count : end - at))
         return;
-    while (among.count == 0 && at < end)
+    while (candidates.count == 0 && at < end)
         hits->all[hits->top++] = list[at++];
-    for (size_t i = among.first; i < among.first + among.count; i++) {
+    for (size_t i = candidates.first; i < candidates.first + candidates.count; i++) {
         at += count_before(list + at, end - at, hits->all[i].document);
         if (at < end && list[at].document == hits->all[i].document)
             hits->all[hits->top++] = list[at];
     }
 }
 
-void bzd_hits_push_all(struct bzd_hits *hits, struct bzd_hit_scope among) {
+void bzd_hits_push_all(struct bzd_hits *hits, struct bzd_hit_scope candidates) {
     const struct bzd_documents *documents = &hits->execution->view.text.documents;
-    if (!bzd_execution_spend(hits->execution, among.to - among.from) ||
-        !bzd_hits_reserve(hits, among.to - among.from))
+    if (!bzd_execution_spend(hits->execution, candidates.to - candidates.from) ||
+        !bzd_hits_reserve(hits, candidates.to - candidates.from))
         return;
-    for (uint32_t document = among.from; document < among.to; document++)
+    for (uint32_t document = candidates.from; document < candidates.to; document++)
         if (bzd_documents_entry(documents, document) != NULL)
             hits->all[hits->top++] = (struct bzd_hit){document, 0};
 }
@@ -123,18 +123,18 @@ void bzd_hits_push_all(struct bzd_hits *hits, struct bzd_hit_scope among) {
 
 /**
  * Adds the postings of a run to the list at `first`, with their weighted frequencies as scores. It advances
- * `among` past the candidates that it has handled. Returns false if it has passed the last candidate.
+ * `candidates` past those that it has handled. Returns false if it has passed the last candidate.
  */
 static bool push_run(struct bzd_hits *hits, size_t first, struct bzd_posting_run run, uint64_t fields,
-                     struct bzd_hit_scope *among) {
+                     struct bzd_hit_scope *candidates) {
     enum { STRIDE = 8 };
     const struct bzd_view *view = &hits->execution->view;
     const double *weights = view->declared->weights;
-    const struct bzd_hit *candidate = hits->all + among->first;
+    const struct bzd_hit *candidate = hits->all + candidates->first;
     struct bzd_hit *to = hits->all + hits->top;
-    const bool is_list = among->count > 0,
+    const bool is_list = candidates->count > 0,
                fields_expire = view->due_count > 0 && view->declared->type == BLITZDB_TYPE_HASH;
-    const uint32_t upper = (uint32_t)(run.upper >> BZD_POSTING_DOCUMENT_SHIFT), end = among->to;
+    const uint32_t upper = (uint32_t)(run.upper >> BZD_POSTING_DOCUMENT_SHIFT), end = candidates->to;
     uint32_t latest = hits->top > first ? to[-1].document : UINT32_MAX;
     for (; run.at < run.end; run.at++) {
         const uint32_t document = upper | *run.at >> BZD_POSTING_DOCUMENT_SHIFT;
@@ -158,35 +158,37 @@ static bool push_run(struct bzd_hits *hits, size_t first, struct bzd_posting_run
         }
     }
     hits->top = (size_t)(to - hits->all);
-    among->first = (size_t)(candidate - hits->all);
-    among->from = is_list ? candidate->document : among->from;
+    candidates->first = (size_t)(candidate - hits->all);
+    candidates->from = is_list ? candidate->document : candidates->from;
     return run.at == run.end;
 }
 
-static void push_form(struct bzd_hits *hits, const void *forms, size_t index, struct bzd_hit_scope among) {
+static void push_form(struct bzd_hits *hits, const void *forms, size_t index,
+                      struct bzd_hit_scope candidates) {
     const struct bzd_form *form = (const struct bzd_form *)forms + index;
     const size_t first = hits->top;
     struct bzd_posting_run run;
     for (uint64_t next = 0;; next = (run.upper | run.end[-1]) + 1) {
-        const uint64_t wanted = (uint64_t)among.from << BZD_POSTING_DOCUMENT_SHIFT;
+        const uint64_t wanted = (uint64_t)candidates.from << BZD_POSTING_DOCUMENT_SHIFT;
         if (!bzd_postings_seek(hits->execution->view.text.postings, form->word, next > wanted ? next : wanted,
                                &run) ||
             !bzd_slice_equal(run.word, form->word))
             return;
         const size_t count = (size_t)(run.end - run.at);
-        if (!bzd_execution_spend(hits->execution,
-                                 among.count > 0 && among.count < count ? among.count : count) ||
-            !bzd_hits_reserve(hits, count) || !push_run(hits, first, run, form->fields, &among))
+        if (!bzd_execution_spend(hits->execution, candidates.count > 0 && candidates.count < count
+                                                      ? candidates.count
+                                                      : count) ||
+            !bzd_hits_reserve(hits, count) || !push_run(hits, first, run, form->fields, &candidates))
             return;
     }
 }
 
-void bzd_hits_push_term(struct bzd_hits *hits, const struct bzd_term *term, struct bzd_hit_scope among) {
+void bzd_hits_push_term(struct bzd_hits *hits, const struct bzd_term *term, struct bzd_hit_scope candidates) {
     static const float k1 = 1.2F, b = 0.75F; /* the usual parameters of BM25 */
     const struct bzd_documents *documents = &hits->execution->view.text.documents;
     const uint32_t scorer = hits->execution->query.scorer;
     const size_t first = hits->top;
-    bzd_hits_unite(hits, &(struct bzd_union){push_form, term->forms, false}, 0, term->form_count, among);
+    bzd_hits_unite(hits, &(struct bzd_union){push_form, term->forms, false}, 0, term->form_count, candidates);
     if (scorer == BLITZDB_SCORER_DISMAX)
         return;
     const float per_word =

@@ -41,7 +41,7 @@ bool bzd_hits_reserve(struct bzd_hits *hits, size_t count);
 
 /** Pushes the list of one operand of a union. */
 typedef void (*bzd_operand_fn)(struct bzd_hits *hits, const void *operands, size_t index,
-                               struct bzd_hit_scope among);
+                               struct bzd_hit_scope candidates);
 
 /** The operands of a union. */
 struct bzd_union {
@@ -52,23 +52,23 @@ struct bzd_union {
 
 /** Pushes the union of the operands in the range [begin, end). */
 void bzd_hits_unite(struct bzd_hits *hits, const struct bzd_union *of, size_t begin, size_t end,
-                    struct bzd_hit_scope among);
+                    struct bzd_hit_scope candidates);
 /**
  * Replaces the two lists at `first` and `second` with their intersection, and adds up the scores of each
  * document. The second list must be a subset of the first.
  */
 void bzd_hits_narrow(struct bzd_hits *hits, size_t first, size_t second);
 /**
- * Replaces the list at `first` with the candidates that are not in that list. `among` must be a list, not a
- * range.
+ * Replaces the list at `first` with the candidates that are not in that list. `candidates` must be a list,
+ * not a range.
  */
-void bzd_hits_negate(struct bzd_hits *hits, size_t first, struct bzd_hit_scope among);
+void bzd_hits_negate(struct bzd_hits *hits, size_t first, struct bzd_hit_scope candidates);
 /** Pushes the hits of `list` that are among the candidates. `list` must not be on the stack. */
 void bzd_hits_push_from(struct bzd_hits *hits, const struct bzd_hit *list, size_t count,
-                        struct bzd_hit_scope among);
+                        struct bzd_hit_scope candidates);
 /** Pushes every document of a range, with the score 0. */
-void bzd_hits_push_all(struct bzd_hits *hits, struct bzd_hit_scope among);
+void bzd_hits_push_all(struct bzd_hits *hits, struct bzd_hit_scope candidates);
 /** Pushes the candidates that contain a term, with the term's score. */
-void bzd_hits_push_term(struct bzd_hits *hits, const struct bzd_term *term, struct bzd_hit_scope among);
+void bzd_hits_push_term(struct bzd_hits *hits, const struct bzd_term *term, struct bzd_hit_scope candidates);
 
 #endif

@@ -49,7 +49,7 @@ static uint64_t select_keys(struct bzd_index_scan *scan, const struct span *span
     if (scan->execution->view.due_count > 0)
         keys = select_live(span, batch, keys);
     if (scan->order != NULL)
-        keys = bzd_key_batch_having(batch, keys, scan->order) ^ (scan->is_at_absent ? keys : 0);
+        keys = bzd_key_batch_with_field(batch, keys, scan->order) ^ (scan->is_at_absent ? keys : 0);
     keys = span->test != NULL ? bzd_plan_recheck(scan->root, span->test, batch, keys)
                               : bzd_plan_select(scan->root, batch, keys);
     return scan->seen != NULL ? bzd_lookup_table_add_keys(scan->seen, batch, keys) : keys;
@@ -77,7 +77,7 @@ static bool scan_range(struct bzd_index_scan *scan, struct span *span) {
             return false;
         const unsigned count = bzd_index_scan_next_count(scan, left);
         if (count == 0)
-            return bzd_execution_exhaust(execution);
+            return bzd_execution_fail_over_budget(execution);
         scan->examined += count;
         left -= count;
         const unsigned filled = count + (scan->is_short ? 0 : bzd_index_scan_next_count(scan, left));
@@ -149,7 +149,7 @@ void bzd_index_scan(struct bzd_index_scan *scan, const struct bzd_field *useful)
     } else if (scan->root->has_text) {
         scan->execution->text->scan(scan);
     } else if (scan->root->cost <= scan->execution->key_count) {
-        scan->seen = scan->root->repeats ? &seen : NULL;
+        scan->seen = scan->root->has_duplicates ? &seen : NULL;
         scan_candidates(scan, scan->root);
     } else if (useful != NULL && has_all_keys(scan->execution, useful)) {
         scan_tree(scan, bzd_execution_tree(scan->execution, useful), useful);

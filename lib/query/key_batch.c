@@ -74,7 +74,8 @@ static uint64_t read_documents(struct bzd_key_batch *batch, uint64_t keys, const
 }
 
 /** Returns the documents that have a value for a field. The values are not kept, so they share one buffer. */
-static uint64_t documents_having(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field) {
+static uint64_t documents_with_field(struct bzd_key_batch *batch, uint64_t keys,
+                                     const struct bzd_field *field) {
     struct bzd_execution *execution = batch->execution;
     bzd_key_batch_load(batch, keys, true);
     for (uint64_t left = keys; left != 0;) {
@@ -115,7 +116,7 @@ uint64_t bzd_key_batch_numbers(struct bzd_key_batch *batch, uint64_t keys, const
     return keys;
 }
 
-uint64_t bzd_key_batch_having(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field) {
+uint64_t bzd_key_batch_with_field(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field) {
     struct bzd_slice bytes[BZD_KEY_BATCH_MAX];
     uint64_t codes[BZD_KEY_BATCH_MAX];
     double point[2];
@@ -124,11 +125,11 @@ uint64_t bzd_key_batch_having(struct bzd_key_batch *batch, uint64_t keys, const 
     if (field->is.kind == BLITZDB_FIELD_NUMBER)
         return bzd_key_batch_numbers(batch, keys, field, codes);
     if (field->json != NULL)
-        return documents_having(batch, keys, field);
-    uint64_t having = bzd_key_batch_bytes(batch, keys, field, bytes);
-    for (uint64_t left = having; field->is.kind == BLITZDB_FIELD_POINT && left != 0;) {
+        return documents_with_field(batch, keys, field);
+    uint64_t present = bzd_key_batch_bytes(batch, keys, field, bytes);
+    for (uint64_t left = present; field->is.kind == BLITZDB_FIELD_POINT && left != 0;) {
         unsigned i = bzd_key_batch_next(&left);
-        having ^= (uint64_t)!bzd_field_point(field, bytes[i], point) << i;
+        present ^= (uint64_t)!bzd_field_point(field, bytes[i], point) << i;
     }
-    return having;
+    return present;
 }

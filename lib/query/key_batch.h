@@ -66,6 +66,6 @@ uint64_t bzd_key_batch_numbers(struct bzd_key_batch *batch, uint64_t keys, const
                                uint64_t codes_out[]);
 
 /** Returns those of `keys` that have the field, which may be of any kind. */
-uint64_t bzd_key_batch_having(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field);
+uint64_t bzd_key_batch_with_field(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field);
 
 #endif

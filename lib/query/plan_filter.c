@@ -83,7 +83,7 @@ static __attribute__((noinline)) uint64_t select_by_test(const struct bzd_plan *
         return passed;
     }
     if (test->filter->test == BLITZDB_TEST_PRESENT)
-        return bzd_key_batch_having(batch, keys, test->field);
+        return bzd_key_batch_with_field(batch, keys, test->field);
     keys = test->measure != NULL ? bzd_field_distance_of_keys(test->measure, batch, keys, read.distances)
                                  : bzd_key_batch_bytes(batch, keys, test->field, read.bytes);
     while (keys != 0) {

@@ -58,9 +58,9 @@ static void locate(const struct bzd_execution *execution, struct bzd_plan *test)
         test->cost = test->cover != NULL
                          ? bzd_circle_cover_init(test->cover, tree, test->measure->point, test->radius)
                          : count_candidates(tree, test);
-        test->repeats = test->low != test->high && !bzd_has_one_pair(&execution->view, test->field);
+        test->has_duplicates = test->low != test->high && !bzd_has_one_pair(&execution->view, test->field);
         test->is_exact = test->is_exact || all_have_word(execution, test);
-        test->count = test->is_exact && !test->repeats ? test->cost : BZD_UNKNOWN;
+        test->count = test->is_exact && !test->has_duplicates ? test->cost : BZD_UNKNOWN;
     }
 }
 
@@ -194,7 +194,7 @@ static void plan_and(struct bzd_plan *all) {
         if (part->cost < all->cost) {
             all->cheapest = part;
             all->cost = part->cost;
-            all->repeats = part->repeats;
+            all->has_duplicates = part->has_duplicates;
         }
     }
 }
@@ -212,11 +212,11 @@ static void plan_or(const struct bzd_view *view, struct bzd_plan *any) {
     any->cost = any->count = 0;
     for (size_t i = 0; i < any->part_count; i++) {
         const struct bzd_plan *part = &any->parts[i];
-        any->repeats |= part->repeats || i >= COMPARED_MAX;
-        for (size_t j = 0; j < i && !any->repeats; j++)
-            any->repeats = !are_disjoint(view, part, &any->parts[j]);
+        any->has_duplicates |= part->has_duplicates || i >= COMPARED_MAX;
+        for (size_t j = 0; j < i && !any->has_duplicates; j++)
+            any->has_duplicates = !are_disjoint(view, part, &any->parts[j]);
         any->cost = add_known(any->cost, part->cost);
-        any->count = any->repeats ? BZD_UNKNOWN : add_known(any->count, part->count);
+        any->count = any->has_duplicates ? BZD_UNKNOWN : add_known(any->count, part->count);
     }
 }
 

@@ -21,12 +21,12 @@
 struct bzd_plan {
     const blitzdb_filter *filter;
     const struct bzd_plan *parent;
-    uint64_t cost;  /**< the number of candidates */
-    uint64_t count; /**< the number of keys that would match if nothing had expired */
-    bool repeats;   /**< a key may be a candidate more than once */
-    bool has_text;  /**< this plan or one of its parts uses the inverted index */
-    bool is_listed; /**< this is the root, and its candidates are the keys that the query lists */
-    bool has_score; /**< it uses the inverted index outside of any NOT */
+    uint64_t cost;       /**< the number of candidates */
+    uint64_t count;      /**< the number of keys that would match if nothing had expired */
+    bool has_duplicates; /**< a key may be a candidate more than once */
+    bool has_text;       /**< this plan or one of its parts uses the inverted index */
+    bool is_listed;      /**< this is the root, and its candidates are the keys that the query lists */
+    bool has_score;      /**< it uses the inverted index outside of any NOT */
     /* These members describe a predicate. */
     bool is_exact;     /**< every candidate matches */
     bool is_in_values; /**< the predicate is found through the `values` of its parent */

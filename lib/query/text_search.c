@@ -22,7 +22,7 @@ struct text_search {
     float best; /* the highest score of all matches */
 };
 
-static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct bzd_hit_scope among);
+static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct bzd_hit_scope candidates);
 
 static struct bzd_hit_scope everything(const struct bzd_hits *hits) {
     return (struct bzd_hit_scope){.to = hits->execution->view.text.documents.end};
@@ -58,9 +58,9 @@ static __attribute__((noinline)) void keep_by_entries(struct bzd_hits *hits, siz
     }
 }
 
-static void push_terms(struct bzd_hits *hits, const struct bzd_plan *test, struct bzd_hit_scope among) {
+static void push_terms(struct bzd_hits *hits, const struct bzd_plan *test, struct bzd_hit_scope candidates) {
     const size_t first = hits->top;
-    bzd_hits_push_term(hits, test->terms, among);
+    bzd_hits_push_term(hits, test->terms, candidates);
     for (const struct bzd_term *term = test->terms->next; term != NULL && hits->top > first;
          term = term->next) {
         const size_t second = hits->top;
@@ -73,8 +73,9 @@ static void push_terms(struct bzd_hits *hits, const struct bzd_plan *test, struc
 
 /* ---- Entries as documents ---- */
 
-static void push_copy(struct bzd_hits *hits, const void *first, size_t index, struct bzd_hit_scope among) {
-    (void)among;
+static void push_copy(struct bzd_hits *hits, const void *first, size_t index,
+                      struct bzd_hit_scope candidates) {
+    (void)candidates;
     if (bzd_hits_reserve(hits, 1))
         hits->all[hits->top++] = hits->all[*(const size_t *)first + index];
 }
@@ -105,7 +106,7 @@ static bool push_keys(void *hits, struct bzd_key_batch *batch, uint64_t keys) {
  * each call filters that list.
  */
 static __attribute__((noinline)) void push_cached(struct bzd_hits *hits, struct bzd_plan *plan,
-                                                  struct bzd_hit_scope among) {
+                                                  struct bzd_hit_scope candidates) {
     if (plan->cache == NULL) {
         const size_t base = hits->top;
         struct bzd_index_scan scan = {
@@ -125,7 +126,7 @@ static __attribute__((noinline)) void push_cached(struct bzd_hits *hits, struct 
         if (count > 0)
             memcpy(plan->cache, hits->all + first, count * sizeof *plan->cache);
     }
-    bzd_hits_push_from(hits, plan->cache, plan->cache_count, among);
+    bzd_hits_push_from(hits, plan->cache, plan->cache_count, candidates);
 }
 
 /* ---- Operators ---- */
@@ -145,21 +146,21 @@ static void score_condition(struct bzd_hits *hits, size_t first, const struct bz
         hits->all[i].score = 1;
 }
 
-static void push_and(struct bzd_hits *hits, const struct bzd_plan *all, struct bzd_hit_scope among) {
+static void push_and(struct bzd_hits *hits, const struct bzd_plan *all, struct bzd_hit_scope candidates) {
     static const float score_max = 1e20F; /* Nested weights must not overflow. */
     const struct bzd_plan *rarest = all->parts, *end = all->parts + all->part_count;
     const size_t first = hits->top;
     for (const struct bzd_plan *part = all->parts; part < end; part++)
         if (part->has_text && (!rarest->has_text || part->cost < rarest->cost))
             rarest = part;
-    const struct bzd_plan *leader =
-        among.count == 0 && all->cost < rarest->cost / LOOKUP_POSTINGS ? all->cheapest : rarest;
-    evaluate(hits, leader, among);
-    if (leader != rarest)
+    const struct bzd_plan *driver =
+        candidates.count == 0 && all->cost < rarest->cost / LOOKUP_POSTINGS ? all->cheapest : rarest;
+    evaluate(hits, driver, candidates);
+    if (driver != rarest)
         require(hits, first, rarest);
     for (int wants_text = 1; wants_text >= 0; wants_text--)
         for (const struct bzd_plan *part = all->parts; part < end; part++)
-            if (part->has_text == wants_text && part != leader && part != rarest)
+            if (part->has_text == wants_text && part != driver && part != rarest)
                 require(hits, first, part);
     if (all->filter->test != BLITZDB_TEST_WEIGHT)
         return;
@@ -168,26 +169,27 @@ static void push_and(struct bzd_hits *hits, const struct bzd_plan *all, struct b
         hits->all[i].score = (hits->all[i].score < score_max ? hits->all[i].score : score_max) * all->weight;
 }
 
-static void push_part(struct bzd_hits *hits, const void *parts, size_t index, struct bzd_hit_scope among) {
+static void push_part(struct bzd_hits *hits, const void *parts, size_t index,
+                      struct bzd_hit_scope candidates) {
     const struct bzd_plan *part = (const struct bzd_plan *)parts + index;
     const size_t first = hits->top;
-    evaluate(hits, part, among);
+    evaluate(hits, part, candidates);
     if (index > 0 && part->parent->filter->test == BLITZDB_TEST_OPTIONAL) /* Part 0 matches every key. */
         score_condition(hits, first, part);
 }
 
-static void push_or(struct bzd_hits *hits, const struct bzd_plan *any, struct bzd_hit_scope among) {
+static void push_or(struct bzd_hits *hits, const struct bzd_plan *any, struct bzd_hit_scope candidates) {
     const bool takes_best =
         hits->execution->query.scorer == BLITZDB_SCORER_DISMAX && any->filter->test == BLITZDB_TEST_OR;
     const struct bzd_union parts = {push_part, any->parts, takes_best};
     const size_t first = hits->top;
-    bzd_hits_unite(hits, &parts, 0, any->part_count, among);
+    bzd_hits_unite(hits, &parts, 0, any->part_count, candidates);
     if (any->filter->test == BLITZDB_TEST_NOT)
-        bzd_hits_negate(hits, first, among);
+        bzd_hits_negate(hits, first, candidates);
 }
 
 /** Pushes the candidates that match a plan, with their scores. */
-static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct bzd_hit_scope among) {
+static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct bzd_hit_scope candidates) {
     struct bzd_plan *state = (struct bzd_plan *)(uintptr_t)plan; /* Only its cache and `seeks` change. */
     const size_t first = hits->top;
     if (plan->cost == 0 || !bzd_execution_step(hits->execution, 1))
@@ -197,20 +199,20 @@ static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct 
          * as much as reading all of its postings. */
         state->seeks += plan->terms->form_count;
         if (plan->terms->form_count > FORMS_MANY && plan->seeks > plan->cost / SEEK_POSTINGS)
-            push_cached(hits, state, among);
+            push_cached(hits, state, candidates);
         else
-            push_terms(hits, plan, among);
-    } else if (among.count == 0 &&
+            push_terms(hits, plan, candidates);
+    } else if (candidates.count == 0 &&
                plan->cost > (plan->has_text ? BZD_UNKNOWN - 1 : hits->execution->key_count)) {
-        bzd_hits_push_all(hits, among);
+        bzd_hits_push_all(hits, candidates);
         require(hits, first, plan);
     } else if (plan->has_text) {
-        (bzd_plan_is_and(plan) ? push_and : push_or)(hits, plan, among);
-    } else if (among.count == 0) {
-        push_cached(hits, state, among);
+        (bzd_plan_is_and(plan) ? push_and : push_or)(hits, plan, candidates);
+    } else if (candidates.count == 0) {
+        push_cached(hits, state, candidates);
     } else {
         /* Negating an empty list pushes a copy of the candidates. */
-        bzd_hits_negate(hits, first, among);
+        bzd_hits_negate(hits, first, candidates);
         if (plan->field != NULL || plan->part_count > 0)
             keep_by_entries(hits, first, plan);
     }
@@ -287,7 +289,7 @@ static void keep_best(struct bzd_hits *hits, size_t first, float *best, size_t c
 
 /** Passes the hits from the position `first` on to the receiver of a scan. Returns false if the scan must
  * end. */
-static bool pass_on(struct text_search *search, struct bzd_index_scan *scan, size_t first) {
+static bool emit_hits(struct text_search *search, struct bzd_index_scan *scan, size_t first) {
     struct bzd_key_batch batch;
     const size_t end = search->hits.top;
     bool goes_on = true;
@@ -295,7 +297,7 @@ static bool pass_on(struct text_search *search, struct bzd_index_scan *scan, siz
         const unsigned count =
             fill_batch(&search->hits, at, at + bzd_index_scan_next_count(scan, end - at), &batch);
         if (count == 0)
-            return bzd_execution_exhaust(scan->execution);
+            return bzd_execution_fail_over_budget(scan->execution);
         scan->examined += count;
         scan->is_short = false;
         search->scored = scan->root == search->hooks.root ? &batch : NULL;
@@ -333,7 +335,7 @@ static void scan_matches(struct bzd_index_scan *scan) {
                     hits->all[hits->top++] = hits->all[i];
             scan->skipped += waiting - hits->top;
         }
-        if (!pass_on(search, scan, base))
+        if (!emit_hits(search, scan, base))
             break;
         hits->top = base;
     }

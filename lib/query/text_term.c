@@ -41,8 +41,8 @@ static void add_word(struct bzd_execution *execution, struct bzd_term *term, str
 }
 
 /** Adds the other words that have the same stem as `word`. */
-static void add_relatives(struct bzd_execution *execution, struct bzd_term *term, struct bzd_slice word,
-                          uint64_t fields) {
+static void add_stem_variants(struct bzd_execution *execution, struct bzd_term *term, struct bzd_slice word,
+                              uint64_t fields) {
     const struct bzd_text_state *text = &execution->view.text;
     uint8_t room[2][BZD_WORD_SIZE_MAX];
     const struct bzd_slice link = {room[0], bzd_stemmer_link(&text->stemmer, word, room[0])};
@@ -118,10 +118,10 @@ static void add_matches(struct bzd_execution *execution, struct bzd_term *term, 
         if (has_upper && bzd_words_compare(field, run.word, bzd_datum_bytes(&filter->upper)) > 0)
             return;
         if (bzd_word_test_word(execution, test, field, run.word) ||
-            (run.word.size == BZD_WORD_SIZE_MAX && test->hopeless == 0))
+            (run.word.size == BZD_WORD_SIZE_MAX && test->dead_prefix_size == 0))
             add_form(execution, term, &run, fields);
-        goes_on = test->hopeless > 0 ? skip_prefix(postings, &run, test->hopeless)
-                                     : bzd_postings_next_word(postings, &run);
+        goes_on = test->dead_prefix_size > 0 ? skip_prefix(postings, &run, test->dead_prefix_size)
+                                             : bzd_postings_next_word(postings, &run);
     }
 }
 
@@ -182,7 +182,7 @@ struct bzd_term *bzd_terms_create(struct bzd_execution *execution, struct bzd_wo
         if (execution->view.text.stemmer.stem != NULL && stemmed != 0 && word.size <= BZD_STEMMED_SIZE_MAX &&
             (test->filter->flags & BLITZDB_FILTER_VERBATIM) == 0 &&
             !bzd_words_next(field, test->operand, &at, &second))
-            add_relatives(execution, term, word, stemmed);
+            add_stem_variants(execution, term, word, stemmed);
     }
     compute_idf(execution, term);
     term = add_phrase(execution, term, field, rest, fields);

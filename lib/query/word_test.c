@@ -87,10 +87,10 @@ bool bzd_word_test_word(struct bzd_execution *execution, struct bzd_word_test *t
         return is_in_range(test->filter, field, word);
     case BLITZDB_TEST_FUZZY:
         return bzd_word_is_near(test->operand, test->distance, fold(execution, test, field, word),
-                                &test->hopeless);
+                                &test->dead_prefix_size);
     default:
         execution->steps += word.size / 16;
-        return bzd_word_fits(test->operand, fold(execution, test, field, word));
+        return bzd_word_matches(test->operand, fold(execution, test, field, word));
     }
 }
 

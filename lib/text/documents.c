@@ -7,7 +7,7 @@ static struct bzd_text_node *create_node(struct bzd_text_memory *memory, unsigne
 }
 
 /** Adds a level above the root if the tree has no room for the page. */
-static bool reach(struct bzd_text_node **root, struct bzd_text_memory *memory, uint32_t page) {
+static bool grow_root(struct bzd_text_node **root, struct bzd_text_memory *memory, uint32_t page) {
     if (*root != NULL && page >> (*root)->height * BZD_TEXT_NODE_BITS == 0)
         return true;
     struct bzd_text_node *above = create_node(memory, *root != NULL ? (*root)->height + 1u : 0);
@@ -25,7 +25,7 @@ static bool reach(struct bzd_text_node **root, struct bzd_text_memory *memory, u
  */
 static struct bzd_document_page *own_page(struct bzd_text_node **link, struct bzd_text_memory *memory,
                                           uint32_t page) {
-    if (!reach(link, memory, page))
+    if (!grow_root(link, memory, page))
         return NULL;
     while (bzd_text_node_own(memory, link)) {
         struct bzd_text_node *node = *link;

@@ -106,7 +106,7 @@ struct position {
 
 static struct position find(const struct bzd_text_node *leaf, const struct bzd_posting_key *key) {
     const uint32_t *cells = cells_of(leaf), lower = (uint32_t)key->posting;
-    struct position behind = {0};
+    struct position after = {0};
     size_t run = 0;
     for (size_t end; run < leaf->count; run = end) {
         const int order = compare_run(cells + run, key);
@@ -115,7 +115,7 @@ static struct position find(const struct bzd_text_node *leaf, const struct bzd_p
             break;
         if (order < 0)
             continue;
-        behind = (struct position){run, end};
+        after = (struct position){run, end};
         if (cells[end - 1] < lower)
             continue; /* A merge can leave two runs of the same word next to each other. */
         size_t at = end - head_of(cells + run).count;
@@ -123,7 +123,7 @@ static struct position find(const struct bzd_text_node *leaf, const struct bzd_p
             at += cells[at + count / 2] < lower ? count / 2 : 0;
         return (struct position){run, at + (cells[at] < lower)};
     }
-    return behind.at != 0 ? behind : (struct position){run, 0};
+    return after.at != 0 ? after : (struct position){run, 0};
 }
 
 static bool is_at(const struct bzd_text_node *leaf, struct position position,

@@ -21,7 +21,7 @@ static unsigned smaller(unsigned a, unsigned b) {
 /* This is the algorithm of Wagner and Fischer. `row` has the distances between the part of the word that was
  * read and each prefix of the operand. */
 bool bzd_word_is_near(struct bzd_slice operand, unsigned distance, struct bzd_slice word,
-                      size_t *hopeless_out) {
+                      size_t *dead_prefix_size_out) {
     uint32_t wanted[BZD_WORD_OPERAND_MAX];
     unsigned row[BZD_WORD_OPERAND_MAX + 1], count = 0;
     row[0] = 0;
@@ -29,7 +29,7 @@ bool bzd_word_is_near(struct bzd_slice operand, unsigned distance, struct bzd_sl
         wanted[count] = next_character(operand, &at);
         row[count + 1] = count + 1;
     }
-    *hopeless_out = 0;
+    *dead_prefix_size_out = 0;
     for (size_t at = 0; at < word.size;) {
         const uint32_t character = next_character(word, &at);
         unsigned diagonal = row[0]++, least = row[0];
@@ -40,26 +40,26 @@ bool bzd_word_is_near(struct bzd_slice operand, unsigned distance, struct bzd_sl
             diagonal = above;
         }
         if (least > distance) {
-            *hopeless_out = at < word.size ? at : 0; /* The last character may be incomplete. */
+            *dead_prefix_size_out = at < word.size ? at : 0; /* The last character may be incomplete. */
             return false;
         }
     }
     return row[count] <= distance;
 }
 
-bool bzd_word_fits(struct bzd_slice pattern, struct bzd_slice word) {
-    const uint8_t *signs = pattern.data, *bytes = word.data;
+bool bzd_word_matches(struct bzd_slice pattern, struct bzd_slice word) {
+    const uint8_t *symbols = pattern.data, *bytes = word.data;
     size_t in_pattern = 0, in_word = 0, after_star = 0, retry = 0;
     while (in_word < word.size) {
-        const int sign = in_pattern < pattern.size ? signs[in_pattern] : -1;
-        const size_t escapes = sign == '\\' && in_pattern + 1 < pattern.size;
-        if (sign == '*') {
+        const int symbol = in_pattern < pattern.size ? symbols[in_pattern] : -1;
+        const size_t escapes = symbol == '\\' && in_pattern + 1 < pattern.size;
+        if (symbol == '*') {
             after_star = ++in_pattern;
             retry = in_word;
-        } else if (sign == '?') {
+        } else if (symbol == '?') {
             in_pattern++;
             next_character(word, &in_word);
-        } else if (sign >= 0 && signs[in_pattern + escapes] == bytes[in_word]) {
+        } else if (symbol >= 0 && symbols[in_pattern + escapes] == bytes[in_word]) {
             in_pattern += 1 + escapes;
             in_word++;
         } else if (after_star > 0) { /* The last star takes one more character. */
@@ -70,15 +70,15 @@ bool bzd_word_fits(struct bzd_slice pattern, struct bzd_slice word) {
             return false;
         }
     }
-    while (in_pattern < pattern.size && signs[in_pattern] == '*')
+    while (in_pattern < pattern.size && symbols[in_pattern] == '*')
         in_pattern++;
     return in_pattern == pattern.size;
 }
 
 struct bzd_slice bzd_pattern_prefix(struct bzd_slice pattern) {
-    const uint8_t *signs = pattern.data;
+    const uint8_t *symbols = pattern.data;
     size_t size = 0;
-    while (size < pattern.size && signs[size] != '*' && signs[size] != '?' && signs[size] != '\\')
+    while (size < pattern.size && symbols[size] != '*' && symbols[size] != '?' && symbols[size] != '\\')
         size++;
-    return bzd_slice_of(signs, size);
+    return bzd_slice_of(symbols, size);
 }

@@ -12,15 +12,15 @@ enum { BZD_WORD_OPERAND_MAX = 100, BZD_EDIT_DISTANCE_MAX = 3 };
 
 /**
  * Returns true if the Levenshtein distance between two words is at most `distance`. If no word that begins
- * with the first n bytes of `word` can be within that distance, it sets `*hopeless_out` to n, and otherwise
- * to 0.
+ * with the first n bytes of `word` can be within that distance, it sets `*dead_prefix_size_out` to n, and
+ * otherwise to 0.
  */
 bool bzd_word_is_near(struct bzd_slice operand, unsigned distance, struct bzd_slice word,
-                      size_t *hopeless_out);
+                      size_t *dead_prefix_size_out);
 
 /** Returns true if a word matches a pattern, as ::BLITZDB_TEST_PATTERN defines it. It takes at most one step
  * for each pair of a byte of the pattern and a byte of the word. */
-bool bzd_word_fits(struct bzd_slice pattern, struct bzd_slice word);
+bool bzd_word_matches(struct bzd_slice pattern, struct bzd_slice word);
 
 /** Returns the bytes before the first special character of a pattern. */
 struct bzd_slice bzd_pattern_prefix(struct bzd_slice pattern);
