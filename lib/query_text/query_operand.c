@@ -11,8 +11,8 @@ static struct bzd_token item(struct bzd_reader *reader) {
     return written;
 }
 
-static bool strip(struct bzd_token *text, char sign) {
-    bool is_there = text->size > 0 && text->data[0] == sign;
+static bool strip(struct bzd_token *text, char symbol) {
+    bool is_there = text->size > 0 && text->data[0] == symbol;
     *text = (struct bzd_token){text->data + is_there, text->size - is_there};
     return is_there;
 }
@@ -151,7 +151,7 @@ static double metres_of_unit(struct bzd_token name) {
 static void push_circle(struct bzd_reader *reader, const blitzdb_field *field,
                         const struct bzd_token items[4]) {
     bzd_reader_require_kind(reader, field, BLITZDB_FIELD_POINT);
-    double *numbers = bzd_reader_take(reader, 3 * sizeof(double));
+    double *numbers = bzd_reader_alloc(reader, 3 * sizeof(double));
     if (numbers == NULL)
         return;
     for (size_t i = 0; i < 3; i++)
@@ -204,13 +204,13 @@ static void attribute(struct bzd_reader *reader, struct bzd_token name, struct b
         reader->search->breadth = breadth < UINT32_MAX ? (uint32_t)breadth : UINT32_MAX;
     } else if (!bzd_token_is(name, "epsilon hybrid_policy batch_size shard_k_ratio") &&
                !(bzd_token_is(name, "inorder phonetic") && bzd_token_is(value, "false"))) {
-        bzd_reader_lack(reader, name);
+        bzd_reader_fail_unsupported(reader, name);
     }
 }
 
 struct bzd_token bzd_operand_attributes(struct bzd_reader *reader, size_t first) {
     struct attributes attributes = {{"", 0}, 1};
-    if (!bzd_reader_sees(reader, "=>"))
+    if (!bzd_reader_peek(reader, "=>"))
         return attributes.distance_name;
     struct bzd_reader ahead = *reader;
     if (!bzd_reader_accept(&ahead, "=>") || !bzd_reader_accept(&ahead, "{"))
@@ -230,7 +230,7 @@ struct bzd_token bzd_operand_attributes(struct bzd_reader *reader, size_t first)
 }
 
 static blitzdb_bytes vector(struct bzd_reader *reader, const blitzdb_field *field) {
-    bzd_reader_require(reader, bzd_reader_sees(reader, "$"), "a vector as a parameter");
+    bzd_reader_require(reader, bzd_reader_peek(reader, "$"), "a vector as a parameter");
     struct bzd_token bytes = bzd_reader_value(reader, item(reader));
     if (bytes.size != field->size)
         bzd_reader_fail(reader, BLITZDB_INVALID,
@@ -247,7 +247,7 @@ static void yield_distance(struct bzd_reader *reader, const blitzdb_field *field
         bzd_reader_fail(reader, BLITZDB_INVALID, "Property `%.*s` already exists in schema", (int)name.size,
                         name.data);
     size_t size = name.size + strlen(field->name) + sizeof("___score");
-    char *text = bzd_reader_take(reader, size);
+    char *text = bzd_reader_alloc(reader, size);
     if (text != NULL && name.size > 0)
         memcpy(text, name.data, name.size);
     else if (text != NULL)
@@ -311,7 +311,7 @@ void bzd_operand_bracket(struct bzd_reader *reader, const blitzdb_field *field) 
         vector_range(reader, field);
         return;
     }
-    items[1] = bzd_reader_sees(reader, "]") ? items[0] : item(reader);
+    items[1] = bzd_reader_peek(reader, "]") ? items[0] : item(reader);
     if (field->kind == BLITZDB_FIELD_POINT) {
         items[2] = item(reader);
         items[3] = item(reader);

@@ -26,8 +26,8 @@ static bool is_first_dialect(const struct bzd_reader *reader) {
 }
 
 /** Skips punctuation that has no meaning, and returns true if a factor follows. */
-static bool finds_factor(struct bzd_reader *reader) {
-    while (!bzd_reader_sees(reader, "=>") && reader->at < reader->end) {
+static bool skip_to_factor(struct bzd_reader *reader) {
+    while (!bzd_reader_peek(reader, "=>") && reader->at < reader->end) {
         if (strchr("!#&'+,./<=>?^`", *reader->at) == NULL)
             return *reader->at != ')' && *reader->at != '|';
         reader->at++;
@@ -35,8 +35,9 @@ static bool finds_factor(struct bzd_reader *reader) {
     return false;
 }
 
-static bool finds_word(struct bzd_reader *reader) {
-    return finds_factor(reader) && bzd_reader_is_in_word(reader) && !bzd_reader_touches(reader, "ismissing(");
+static bool skip_to_word(struct bzd_reader *reader) {
+    return skip_to_factor(reader) && bzd_reader_is_in_word(reader) &&
+           !bzd_reader_peek_adjacent(reader, "ismissing(");
 }
 
 /* ---- Words ---- */
@@ -67,7 +68,7 @@ static bool is_stop_word(const struct bzd_reader *reader, struct bzd_token text)
 static uint32_t plain_word(struct bzd_reader *reader, struct bzd_token *text_out) {
     const bool has_star_before = bzd_reader_accept(reader, "*");
     *text_out = bzd_reader_value(reader, bzd_reader_word(reader));
-    const bool has_star_after = bzd_reader_touches(reader, "*");
+    const bool has_star_after = bzd_reader_peek_adjacent(reader, "*");
     reader->at += has_star_after;
     return bzd_reader_affix_test(reader, has_star_before, has_star_after, text_out);
 }
@@ -97,7 +98,7 @@ static void words(struct bzd_reader *reader) {
     size_t first = reader->count;
     do
         word(reader);
-    while (is_first_dialect(reader) && finds_word(reader));
+    while (is_first_dialect(reader) && skip_to_word(reader));
     bzd_reader_join(reader, first, BLITZDB_TEST_AND);
 }
 
@@ -135,7 +136,7 @@ static void quoted_expression(struct bzd_reader *reader) {
 
 static bool accept_other_word(struct bzd_reader *reader) {
     struct bzd_reader ahead = *reader;
-    return bzd_reader_accept(&ahead, "|") && finds_word(&ahead) && bzd_reader_accept(reader, "|");
+    return bzd_reader_accept(&ahead, "|") && skip_to_word(&ahead) && bzd_reader_accept(reader, "|");
 }
 
 /** Reads the text to search for in `fields`. */
@@ -143,7 +144,7 @@ static void text_in(struct bzd_reader *reader, uint64_t fields) {
     uint64_t outer = reader->fields;
     size_t first = reader->count;
     reader->fields = fields;
-    if (bzd_reader_sees(reader, "*"))
+    if (bzd_reader_peek(reader, "*"))
         word(reader);
     else if (bzd_reader_accept(reader, "''"))
         push_quoted(reader, bzd_token_of(""));
@@ -171,7 +172,7 @@ static void condition(struct bzd_reader *reader) {
     const blitzdb_field *field = field_name(reader);
     if (field == NULL)
         return;
-    if (bzd_reader_sees(reader, "|")) {
+    if (bzd_reader_peek(reader, "|")) {
         uint64_t fields = text_bit(reader, field);
         while (bzd_reader_accept(reader, "|"))
             fields |= text_bit(reader, field_name(reader));
@@ -200,7 +201,7 @@ static void presence(struct bzd_reader *reader) {
 static bool accept_lone_star(struct bzd_reader *reader) {
     struct bzd_reader ahead = *reader;
     return bzd_reader_accept(&ahead, "*") && !bzd_reader_is_in_word(&ahead) &&
-           !bzd_reader_touches(&ahead, "$") && bzd_reader_accept(reader, "*");
+           !bzd_reader_peek_adjacent(&ahead, "$") && bzd_reader_accept(reader, "*");
 }
 
 static void bare_factor(struct bzd_reader *reader) {
@@ -234,7 +235,7 @@ static void factor(struct bzd_reader *reader) {
     const size_t first = reader->count;
     if (++reader->depth > BZD_QUERY_DEPTH_MAX)
         bzd_reader_fail(reader, BLITZDB_TOO_LARGE, too_deep);
-    if (bzd_reader_require(reader, finds_factor(reader), "a term"))
+    if (bzd_reader_require(reader, skip_to_factor(reader), "a term"))
         bare_factor(reader);
     bzd_reader_require(reader, bzd_operand_attributes(reader, first).size == 0,
                        "no name for a distance, because there is no vector");
@@ -246,7 +247,7 @@ static void series(struct bzd_reader *reader, uint32_t test, void (*part)(struct
     size_t first = reader->count;
     for (bool goes_on = true; goes_on;) {
         part(reader);
-        goes_on = finds_factor(reader);
+        goes_on = skip_to_factor(reader);
         if (test == BLITZDB_TEST_OR)
             goes_on = bzd_reader_accept(reader, "|");
     }
@@ -286,7 +287,7 @@ static uint64_t default_fields(struct bzd_reader *reader) {
 
 /** Copies everything that the filter can point to into the arena. Returns false after a failure. */
 static bool copy_input(struct bzd_reader *reader, blitzdb_bytes given, blitzdb_index *index) {
-    blitzdb_field *fields = bzd_reader_take(reader, index->field_count * sizeof *fields);
+    blitzdb_field *fields = bzd_reader_alloc(reader, index->field_count * sizeof *fields);
     if (fields == NULL || !bzd_reader_step(reader))
         return false;
     for (size_t i = 0; i < index->field_count; i++) {
@@ -309,7 +310,7 @@ static bool fits_depth(const blitzdb_filter *filter, size_t levels) {
 
 static void finish(struct bzd_reader *reader) {
     bzd_reader_join(reader, 0, BLITZDB_TEST_AND);
-    blitzdb_filter *root = bzd_reader_take(reader, sizeof(*root));
+    blitzdb_filter *root = bzd_reader_alloc(reader, sizeof(*root));
     if (root == NULL)
         return;
     *root = reader->stack[0];
@@ -321,13 +322,13 @@ static void finish(struct bzd_reader *reader) {
 
 static void whole_query(struct bzd_reader *reader) {
     reader->fields = default_fields(reader);
-    if (finds_factor(reader) || reader->at < reader->end)
+    if (skip_to_factor(reader) || reader->at < reader->end)
         expression(reader);
     if (reader->count == 0) /* There is no word to search for, so nothing is found. */
         bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});
     if (bzd_reader_accept(reader, "=>") && bzd_reader_expect(reader, "["))
         bzd_operand_nearest(reader);
-    bzd_reader_sees(reader, ""); /* This skips blanks. */
+    bzd_reader_peek(reader, ""); /* This skips blanks. */
     bzd_reader_require(reader, reader->at == reader->end, "the end of the query");
     for (size_t i = 0; i < reader->options->condition_count; i++)
         bzd_operand_condition(reader, &reader->options->conditions[i]);

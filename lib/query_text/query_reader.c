@@ -59,7 +59,7 @@ bool bzd_reader_require(struct bzd_reader *reader, bool holds, const char *expec
     return reader->status == BLITZDB_OK;
 }
 
-void bzd_reader_lack(struct bzd_reader *reader, struct bzd_token what) {
+void bzd_reader_fail_unsupported(struct bzd_reader *reader, struct bzd_token what) {
     bzd_reader_fail(reader, BLITZDB_UNSUPPORTED, "%.*s is not supported", shown_size(what), what.data);
 }
 
@@ -81,12 +81,12 @@ static void *allocated(struct bzd_reader *reader, void *memory) {
     return memory;
 }
 
-void *bzd_reader_take(struct bzd_reader *reader, size_t size) {
+void *bzd_reader_alloc(struct bzd_reader *reader, size_t size) {
     return reader->status != BLITZDB_OK ? NULL : allocated(reader, bzd_query_alloc(reader->search, size));
 }
 
 struct bzd_token bzd_reader_copy(struct bzd_reader *reader, struct bzd_token token) {
-    char *copy = bzd_reader_take(reader, token.size + 1);
+    char *copy = bzd_reader_alloc(reader, token.size + 1);
     return copy != NULL ? (struct bzd_token){memcpy(copy, token.data, token.size), token.size}
                         : bzd_token_of("");
 }
@@ -111,26 +111,26 @@ static void advance(struct bzd_reader *reader) {
     reader->at += *reader->at == '\\' && reader->end - reader->at > 1 ? 2 : 1;
 }
 
-bool bzd_reader_touches(const struct bzd_reader *reader, const char *sign) {
-    for (const char *at = reader->at; *sign != '\0'; at++, sign++)
-        if (at == reader->end || *at != *sign)
+bool bzd_reader_peek_adjacent(const struct bzd_reader *reader, const char *symbol) {
+    for (const char *at = reader->at; *symbol != '\0'; at++, symbol++)
+        if (at == reader->end || *at != *symbol)
             return false;
     return true;
 }
 
-bool bzd_reader_sees(struct bzd_reader *reader, const char *sign) {
+bool bzd_reader_peek(struct bzd_reader *reader, const char *symbol) {
     skip_blanks(reader);
-    return bzd_reader_touches(reader, sign);
+    return bzd_reader_peek_adjacent(reader, symbol);
 }
 
-bool bzd_reader_accept(struct bzd_reader *reader, const char *sign) {
-    bool is_there = bzd_reader_sees(reader, sign);
-    reader->at += is_there ? strlen(sign) : 0;
+bool bzd_reader_accept(struct bzd_reader *reader, const char *symbol) {
+    bool is_there = bzd_reader_peek(reader, symbol);
+    reader->at += is_there ? strlen(symbol) : 0;
     return is_there;
 }
 
-bool bzd_reader_expect(struct bzd_reader *reader, const char *sign) {
-    return bzd_reader_require(reader, bzd_reader_accept(reader, sign), sign);
+bool bzd_reader_expect(struct bzd_reader *reader, const char *symbol) {
+    return bzd_reader_require(reader, bzd_reader_accept(reader, symbol), symbol);
 }
 
 bool bzd_reader_is_in_word(const struct bzd_reader *reader) {
@@ -144,7 +144,7 @@ bool bzd_reader_is_in_word(const struct bzd_reader *reader) {
 struct bzd_token bzd_reader_word(struct bzd_reader *reader) {
     skip_blanks(reader);
     const char *begin = reader->at;
-    reader->at += bzd_reader_touches(reader, "$");
+    reader->at += bzd_reader_peek_adjacent(reader, "$");
     bzd_reader_require(reader, bzd_reader_is_in_word(reader), "a word");
     while (bzd_reader_is_in_word(reader) || (reader->end - reader->at > 1 && *reader->at == '.' &&
                                              is_digit(reader->at[-1]) && is_digit(reader->at[1])))
@@ -165,7 +165,7 @@ struct bzd_token bzd_reader_until(struct bzd_reader *reader, const char *stops) 
 
 struct bzd_token bzd_reader_unescape(struct bzd_reader *reader, struct bzd_token written) {
     char *plain =
-        memchr(written.data, '\\', written.size) != NULL ? bzd_reader_take(reader, written.size) : NULL;
+        memchr(written.data, '\\', written.size) != NULL ? bzd_reader_alloc(reader, written.size) : NULL;
     if (plain == NULL)
         return written;
     size_t size = 0;
@@ -239,7 +239,7 @@ bool bzd_reader_accept_pattern(struct bzd_reader *reader, struct bzd_token *patt
 
 uint32_t bzd_reader_affix_test(struct bzd_reader *reader, bool has_star_before, bool has_star_after,
                                struct bzd_token *word) {
-    char *pattern = has_star_before ? bzd_reader_take(reader, 2 * word->size + 2) : NULL;
+    char *pattern = has_star_before ? bzd_reader_alloc(reader, 2 * word->size + 2) : NULL;
     if (pattern == NULL)
         return has_star_after ? BLITZDB_TEST_PREFIX : BLITZDB_TEST_EQUAL;
     size_t size = 0;
@@ -281,7 +281,7 @@ void bzd_reader_join(struct bzd_reader *reader, size_t first, uint32_t test) {
     size_t count = reader->count - first;
     if (count == 0 || (count == 1 && (test == BLITZDB_TEST_AND || test == BLITZDB_TEST_OR)))
         return;
-    blitzdb_filter *parts = bzd_reader_take(reader, count * sizeof(*parts));
+    blitzdb_filter *parts = bzd_reader_alloc(reader, count * sizeof(*parts));
     if (parts == NULL)
         return;
     memcpy(parts, reader->stack + first, count * sizeof(*parts));

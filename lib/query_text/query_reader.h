@@ -51,7 +51,7 @@ void bzd_reader_fail_near(struct bzd_reader *reader, const char *what, struct bz
 bool bzd_reader_require(struct bzd_reader *reader, bool holds, const char *expected);
 
 /** Fails because of a feature that BlitzDB does not have. */
-void bzd_reader_lack(struct bzd_reader *reader, struct bzd_token what);
+void bzd_reader_fail_unsupported(struct bzd_reader *reader, struct bzd_token what);
 
 /** Returns true if the dialect is 2 or later, and otherwise fails. */
 bool bzd_reader_require_dialect(struct bzd_reader *reader);
@@ -60,22 +60,22 @@ bool bzd_reader_require_dialect(struct bzd_reader *reader);
 bool bzd_reader_step(struct bzd_reader *reader);
 
 /** Returns zeroed memory that belongs to the query, or NULL after any failure. */
-void *bzd_reader_take(struct bzd_reader *reader, size_t size);
+void *bzd_reader_alloc(struct bzd_reader *reader, size_t size);
 
 /** Returns a zero-terminated copy that belongs to the query, or an empty token after any failure. */
 struct bzd_token bzd_reader_copy(struct bzd_reader *reader, struct bzd_token token);
 
-/** Returns true if the text continues with `sign`, without blanks before it. */
-bool bzd_reader_touches(const struct bzd_reader *reader, const char *sign);
+/** Returns true if the text continues with `symbol`, without blanks before it. */
+bool bzd_reader_peek_adjacent(const struct bzd_reader *reader, const char *symbol);
 
-/** Skips blanks, and returns true if the text continues with `sign`. */
-bool bzd_reader_sees(struct bzd_reader *reader, const char *sign);
+/** Skips blanks, and returns true if the text continues with `symbol`. */
+bool bzd_reader_peek(struct bzd_reader *reader, const char *symbol);
 
-/** Works like bzd_reader_sees(), and consumes the sign if it is there. */
-bool bzd_reader_accept(struct bzd_reader *reader, const char *sign);
+/** Works like bzd_reader_peek(), and consumes the symbol if it is there. */
+bool bzd_reader_accept(struct bzd_reader *reader, const char *symbol);
 
-/** Works like bzd_reader_accept(), and fails if the sign is missing. */
-bool bzd_reader_expect(struct bzd_reader *reader, const char *sign);
+/** Works like bzd_reader_accept(), and fails if the symbol is missing. */
+bool bzd_reader_expect(struct bzd_reader *reader, const char *symbol);
 
 /** Returns true if the next byte belongs to a word. */
 bool bzd_reader_is_in_word(const struct bzd_reader *reader);
