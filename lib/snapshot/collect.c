@@ -10,8 +10,8 @@ _Static_assert(2 * BLITZDB_SIZE_MAX + 2 * BZD_PART_BYTES <= BZD_SNAPSHOT_RECORD_
                "a part may end with the largest element");
 
 /** A read view of a large collection or string, which is written after the lock has been released. */
-struct frozen {
-    struct frozen *next;
+struct value_view {
+    struct value_view *next;
     struct bzd_value value;
     struct bzd_string_blob *blob; /**< the bytes of a string, or NULL for a collection */
     struct bzd_record record;
@@ -27,23 +27,23 @@ struct walk {
     struct bzd_shard *shard;
     const struct bzd_partition *partition;
     struct bzd_buffer edits;
-    struct frozen *waiting;
-    uint64_t frozen_count;
+    struct value_view *waiting;
+    uint64_t view_count;
     blitzdb_status status;
 };
 
-static blitzdb_status freeze(struct walk *walk, const struct bzd_value *value, struct bzd_string_blob *blob,
-                             const struct bzd_record *record) {
-    struct frozen *frozen = bzd_alloc(walk->edits.env, sizeof *frozen + record->key.size);
-    if (frozen == NULL)
+static blitzdb_status open_view(struct walk *walk, const struct bzd_value *value,
+                                struct bzd_string_blob *blob, const struct bzd_record *record) {
+    struct value_view *view = bzd_alloc(walk->edits.env, sizeof *view + record->key.size);
+    if (view == NULL)
         return BLITZDB_NO_MEMORY;
-    *frozen = (struct frozen){walk->waiting, *value, blob, *record};
-    frozen->record.key.data = memcpy(frozen->key, record->key.data, record->key.size);
-    frozen->record.number = ++walk->frozen_count;
+    *view = (struct value_view){walk->waiting, *value, blob, *record};
+    view->record.key.data = memcpy(view->key, record->key.data, record->key.size);
+    view->record.number = ++walk->view_count;
     bzd_value_retain(value);
     if (blob != NULL)
         bzd_string_blob_retain(blob);
-    walk->waiting = frozen;
+    walk->waiting = view;
     return BLITZDB_OK;
 }
 
@@ -60,7 +60,7 @@ static blitzdb_status add_entry(struct walk *walk, const struct bzd_entry *entry
     struct bzd_value value;
     bzd_value_of_entry(&value, walk->shard->home, entry);
     if (entry->blob != NULL || bzd_value_bytes(&value) > BZD_PART_BYTES)
-        return freeze(walk, &value, entry->blob, &record);
+        return open_view(walk, &value, entry->blob, &record);
     blitzdb_status status = bzd_record_of_collection(&value, &walk->edits, &record);
     return status == BLITZDB_OK ? bzd_snapshot_writer_add(walk->writer, &record) : status;
 }
@@ -116,19 +116,19 @@ static void add_parts(struct walk *walk, const struct bzd_value *value, uint64_t
 }
 
 /** Writes the first waiting value, unless an error has occurred, and releases it. */
-static void add_frozen(struct walk *walk) {
-    struct frozen *frozen = walk->waiting;
-    if (frozen->blob == NULL) {
-        add_parts(walk, &frozen->value, frozen->record.number);
-        bzd_record_adoption(&frozen->value, &frozen->record);
+static void add_view(struct walk *walk) {
+    struct value_view *view = walk->waiting;
+    if (view->blob == NULL) {
+        add_parts(walk, &view->value, view->record.number);
+        bzd_record_adoption(&view->value, &view->record);
     }
     if (walk->status == BLITZDB_OK)
-        walk->status = bzd_snapshot_writer_add(walk->writer, &frozen->record);
-    walk->waiting = frozen->next;
-    bzd_value_release(&frozen->value);
-    if (frozen->blob != NULL)
-        bzd_string_blob_release(walk->shard->home.heap, frozen->blob);
-    bzd_free(walk->edits.env, frozen);
+        walk->status = bzd_snapshot_writer_add(walk->writer, &view->record);
+    walk->waiting = view->next;
+    bzd_value_release(&view->value);
+    if (view->blob != NULL)
+        bzd_string_blob_release(walk->shard->home.heap, view->blob);
+    bzd_free(walk->edits.env, view);
 }
 
 /** Writes the saved entries of copied keys (see copy_sources.h) for the shard that has just been scanned. */
@@ -137,7 +137,7 @@ static void add_copy_sources(struct walk *walk) {
     for (; source != NULL; source = bzd_copy_sources_release(walk->sources, walk->shard, source)) {
         add_block(walk, source->entry);
         if (walk->waiting != NULL)
-            add_frozen(walk);
+            add_view(walk);
         end_piece(walk);
     }
 }
@@ -166,7 +166,7 @@ static void add_partition(struct walk *walk) {
     do {
         cursor = add_buckets(walk, cursor);
         while (walk->waiting != NULL)
-            add_frozen(walk);
+            add_view(walk);
         end_piece(walk);
     } while (cursor != 0 && walk->status == BLITZDB_OK);
 }

@@ -81,7 +81,7 @@ struct base {
     int64_t replaced_ms; /**< the time from which the next base can be restored; 0 if unknown */
 };
 
-struct survey {
+struct inventory {
     struct bzd_listing snapshots, segments;
     size_t first_segment; /**< The segments before this one are not counted yet. */
 };
@@ -98,21 +98,22 @@ static uint64_t size_of(const struct bzd_retention *retention, const char *prefi
  * Moves `first_segment` back to the segment that contains a position, and returns the total size of the
  * segments that this adds.
  */
-static uint64_t count_segments(const struct bzd_retention *retention, struct survey *survey,
+static uint64_t count_segments(const struct bzd_retention *retention, struct inventory *inventory,
                                uint64_t position) {
     uint64_t bytes = 0;
-    while (survey->first_segment > 0 && survey->segments.numbers[survey->first_segment] > position)
-        bytes += size_of(retention, BZD_WAL_NAME_PREFIX, survey->segments.numbers[--survey->first_segment]);
+    while (inventory->first_segment > 0 && inventory->segments.numbers[inventory->first_segment] > position)
+        bytes +=
+            size_of(retention, BZD_WAL_NAME_PREFIX, inventory->segments.numbers[--inventory->first_segment]);
     return bytes;
 }
 
 /** Changes `base` to the base before it. Returns NOT_FOUND if there is none. */
-static blitzdb_status step_back(const struct bzd_retention *retention, struct survey *survey,
-                                struct base *base) {
+static blitzdb_status previous_base(const struct bzd_retention *retention, struct inventory *inventory,
+                                    struct base *base) {
     const blitzdb_env *env = retention->log->env;
     uint64_t serial = 0;
-    for (size_t i = 0; i < survey->snapshots.count && survey->snapshots.numbers[i] < base->serial; i++)
-        serial = survey->snapshots.numbers[i];
+    for (size_t i = 0; i < inventory->snapshots.count && inventory->snapshots.numbers[i] < base->serial; i++)
+        serial = inventory->snapshots.numbers[i];
     char name[BZD_NAME_MAX];
     uint64_t size;
     bzd_name_numbered(name, BZD_TIMES_NAME_PREFIX, 0, "");
@@ -133,7 +134,7 @@ static blitzdb_status step_back(const struct bzd_retention *retention, struct su
         bzd_snapshot_reader_close(&reader);
     }
     base->serial = serial;
-    base->bytes += count_segments(retention, survey, base->log_start);
+    base->bytes += count_segments(retention, inventory, base->log_start);
     const int64_t since_ms = first_mark_ms(retention, serial, base->since_ms);
     if (since_ms <= base->since_ms) /* Otherwise the clock was set back, so the newer base's time is used. */
         base->replaced_ms = base->since_ms;
@@ -153,23 +154,24 @@ static int64_t expiry_ms(const struct bzd_retention *retention, const struct bas
 static blitzdb_status find_oldest(const struct bzd_retention *retention, uint64_t bytes_max,
                                   struct base *oldest) {
     const blitzdb_env *env = retention->log->env;
-    struct survey survey = {.segments.env = env};
+    struct inventory inventory = {.segments.env = env};
     blitzdb_status status =
-        bzd_listing_init(&survey.snapshots, env, retention->dir, BZD_SNAPSHOT_NAME_PREFIX, "");
+        bzd_listing_init(&inventory.snapshots, env, retention->dir, BZD_SNAPSHOT_NAME_PREFIX, "");
     if (status == BLITZDB_OK)
-        status = bzd_listing_init(&survey.segments, env, retention->dir, BZD_WAL_NAME_PREFIX, "");
-    for (size_t i = 0; i < survey.segments.count && survey.segments.numbers[i] <= oldest->log_start; i++)
-        survey.first_segment = i;
+        status = bzd_listing_init(&inventory.segments, env, retention->dir, BZD_WAL_NAME_PREFIX, "");
+    for (size_t i = 0; i < inventory.segments.count && inventory.segments.numbers[i] <= oldest->log_start;
+         i++)
+        inventory.first_segment = i;
     for (struct base base = *oldest; status == BLITZDB_OK;) {
-        status = step_back(retention, &survey, &base);
+        status = previous_base(retention, &inventory, &base);
         if (status != BLITZDB_OK || base.bytes > bytes_max ||
             (retention->limits.bytes != 0 && base.bytes > retention->limits.bytes) ||
             expiry_ms(retention, &base) <= env->now_ms(env->user))
             break;
         *oldest = base;
     }
-    bzd_listing_deinit(&survey.segments);
-    bzd_listing_deinit(&survey.snapshots);
+    bzd_listing_deinit(&inventory.segments);
+    bzd_listing_deinit(&inventory.snapshots);
     return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
 }
 
