@@ -78,7 +78,7 @@ static inline void fill_table(uint8_t *table, bzd_quad levels) {
     *(byte_pairs *)table = sums;
 }
 
-void bzd_estimator_aim(struct bzd_estimator *estimator, const float *centre, float distance) {
+void bzd_estimator_prepare(struct bzd_estimator *estimator, const float *centre, float distance) {
     /* The rotated dimensions are nearly normally distributed. A third of their standard deviation is the best
      * step for 16 levels, and the error of an estimate is 0.77 of that deviation. */
     const float *point = estimator->point;

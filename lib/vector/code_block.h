@@ -50,7 +50,7 @@ struct bzd_estimator {
 };
 
 /** Prepares the estimator for a cell. `distance` is the distance between the query and the centre. */
-void bzd_estimator_aim(struct bzd_estimator *estimator, const float *centre, float distance);
+void bzd_estimator_prepare(struct bzd_estimator *estimator, const float *centre, float distance);
 
 /** Computes a probable lower bound of the distance for each slot. Returns a bit for each slot whose bound is
  * at most `limit`. The results for unused slots mean nothing. */

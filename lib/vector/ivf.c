@@ -152,8 +152,8 @@ static uint32_t choose_cell(const struct bzd_ivf *ivf) {
                                       .simd = bzd_simd_best(),
                                       .margin = 1.5F};
     struct choice best = {0, INFINITY};
-    bzd_estimator_aim(&estimator, directory->centre,
-                      bzd_metric_of_floats(ivf->point, directory->centre, width, false));
+    bzd_estimator_prepare(&estimator, directory->centre,
+                          bzd_metric_of_floats(ivf->point, directory->centre, width, false));
     for (uint32_t at = 0; at < directory->count; at += BZD_CODE_SLOTS) {
         float bounds[BZD_CODE_SLOTS];
         uint64_t slots =
@@ -182,8 +182,9 @@ uint32_t bzd_ivf_add(struct bzd_ivf *ivf, const uint8_t *entry) {
     return bzd_ivf_cell_add(&ivf->cells->all[ivf->recent], &ivf->space, entry, ivf->point) ? ivf->recent : 0;
 }
 
-bool bzd_ivf_replace(struct bzd_ivf *ivf, uint32_t number, const uint8_t *entry, const uint8_t *heir) {
+bool bzd_ivf_replace(struct bzd_ivf *ivf, uint32_t number, const uint8_t *entry, const uint8_t *replacement) {
     ivf->recent = number;
-    ivf->count -= heir == NULL;
-    return make_writable(ivf, 0) && bzd_ivf_cell_replace(&ivf->cells->all[number], &ivf->space, entry, heir);
+    ivf->count -= replacement == NULL;
+    return make_writable(ivf, 0) &&
+           bzd_ivf_cell_replace(&ivf->cells->all[number], &ivf->space, entry, replacement);
 }

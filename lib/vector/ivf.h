@@ -57,7 +57,7 @@ void bzd_ivf_destroy(struct bzd_ivf *ivf);
  * 0 if memory runs out. */
 uint32_t bzd_ivf_add(struct bzd_ivf *ivf, const uint8_t *entry);
 /** Works like bzd_ivf_cell_replace() on the cell that has this number. */
-bool bzd_ivf_replace(struct bzd_ivf *ivf, uint32_t number, const uint8_t *entry, const uint8_t *heir);
+bool bzd_ivf_replace(struct bzd_ivf *ivf, uint32_t number, const uint8_t *entry, const uint8_t *replacement);
 
 /** Adds an empty cell whose centre is a rotated point. Returns false if memory runs out. */
 bool bzd_ivf_open_cell(struct bzd_ivf *ivf, const float *centre);

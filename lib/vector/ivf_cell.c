@@ -73,7 +73,7 @@ bool bzd_ivf_cell_add(struct bzd_ivf_cell **cell, struct bzd_ivf_space *space, c
 }
 
 bool bzd_ivf_cell_replace(struct bzd_ivf_cell **cell, struct bzd_ivf_space *space, const uint8_t *entry,
-                          const uint8_t *heir) {
+                          const uint8_t *replacement) {
     if (!make_writable(cell, space, (*cell)->count))
         return false;
     const size_t width = space->width;
@@ -82,11 +82,11 @@ bool bzd_ivf_cell_replace(struct bzd_ivf_cell **cell, struct bzd_ivf_space *spac
     for (; bzd_ivf_cell_entry(*cell, width, at) != entry; at--)
         assert(at > 0);
     struct bzd_code_block *block = bzd_ivf_cell_block(*cell, width, at);
-    if (heir != NULL)
-        block->entries[at % BZD_CODE_SLOTS] = heir;
+    if (replacement != NULL)
+        block->entries[at % BZD_CODE_SLOTS] = replacement;
     else if (at != last)
         bzd_code_block_copy(block, at % BZD_CODE_SLOTS, bzd_ivf_cell_block(*cell, width, last),
                             last % BZD_CODE_SLOTS, width);
-    (*cell)->count -= heir == NULL;
+    (*cell)->count -= replacement == NULL;
     return true;
 }

@@ -55,10 +55,10 @@ void bzd_ivf_cell_discard(struct bzd_ivf_cell *cell, struct bzd_ivf_space *space
 bool bzd_ivf_cell_add(struct bzd_ivf_cell **cell, struct bzd_ivf_space *space, const uint8_t *entry,
                       const float *point);
 /**
- * Replaces `entry`, which must be in the cell, with the entry `heir`, and keeps its point. If `heir` is NULL,
- * it removes the point.
+ * Replaces `entry`, which must be in the cell, with the entry `replacement`, and keeps its point. If
+ * `replacement` is NULL, it removes the point.
  */
 bool bzd_ivf_cell_replace(struct bzd_ivf_cell **cell, struct bzd_ivf_space *space, const uint8_t *entry,
-                          const uint8_t *heir);
+                          const uint8_t *replacement);
 
 #endif

@@ -47,7 +47,7 @@ static void begin_cell(struct bzd_ivf_probe *probe, const struct bzd_ivf_cell *c
     probe->cell = cell;
     probe->at = 0;
     probe->position = probe->blocks + cell->count / BZD_CODE_SLOTS / 2 + 1;
-    bzd_estimator_aim(&probe->estimator, cell->centre, distance_to(probe, cell));
+    bzd_estimator_prepare(&probe->estimator, cell->centre, distance_to(probe, cell));
 }
 
 static void scan_block(struct bzd_ivf_probe *probe, struct bzd_query_candidates *found) {
@@ -145,7 +145,7 @@ static bool is_beyond(const struct bzd_ivf_probe *probe, float multiple) {
  * cells says little. The search then scans at least a tenth of the cells (a fifth for the inner product), and
  * continues for longer after it has last found a neighbour.
  */
-static bool has_settled(const struct bzd_ivf_probe *probe) {
+static bool has_converged(const struct bzd_ivf_probe *probe) {
     const size_t cells = probe->cells->all[0]->count;
     if (probe->neighbours.count < probe->wanted || probe->at < probe->cell->count ||
         (!is_beyond(probe, 1.2F) &&
@@ -163,7 +163,7 @@ bool bzd_ivf_probe_scan(struct bzd_ivf_probe *probe) {
     const uint32_t more = probe->blocks / 3;
     const uint32_t end = probe->blocks + (more < ROUND_BLOCKS_MAX ? more : ROUND_BLOCKS_MAX) + 1;
     const uint32_t begin = probe->blocks;
-    if (has_settled(probe))
+    if (has_converged(probe))
         return false;
     probe->candidates.count = 0;
     while (probe->candidates.count <= CANDIDATES_MAX - BZD_CODE_SLOTS)

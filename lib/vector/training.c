@@ -41,14 +41,14 @@ static bool load_point(struct bzd_ivf *ivf, struct bzd_training_host *host, cons
 }
 
 /** Moves `mean` towards `point` by a share of their difference. */
-static void approach(float *mean, const float *point, size_t width, float share) {
+static void update_mean(float *mean, const float *point, size_t width, float share) {
     for (size_t i = 0; i < width; i += 4)
         *(bzd_quad *)(mean + i) += (*(const bzd_quad *)(point + i) - *(bzd_quad *)(mean + i)) * share;
 }
 
 /** Adds a point to one of the two running means. Unlike in k-means, the plane between the two sides passes
  * through the mean of all points, which keeps the sides about equally large. */
-static void learn(struct bzd_ivf *ivf) {
+static void add_to_means(struct bzd_ivf *ivf) {
     uint32_t *seen = ivf->training.seen;
     const size_t width = ivf->space.width;
     if (seen[1] == 0) {
@@ -66,7 +66,7 @@ static void learn(struct bzd_ivf *ivf) {
     }
     const bool side = bzd_quad_sum(products) > 0;
     seen[side]++;
-    approach(ivf->means[side], ivf->point, width, 1 / (float)seen[side]);
+    update_mean(ivf->means[side], ivf->point, width, 1 / (float)seen[side]);
 }
 
 /** Opens the cells that take the place of the old one. */
@@ -78,7 +78,8 @@ static bool open_cells(struct bzd_ivf *ivf, const struct bzd_ivf_cell *old) {
         return bzd_ivf_open_cell(ivf, old->centre);
     }
     if (count == 1)
-        approach(ivf->means[0], ivf->means[1], ivf->space.width, (float)seen[1] / (float)(seen[0] + seen[1]));
+        update_mean(ivf->means[0], ivf->means[1], ivf->space.width,
+                    (float)seen[1] / (float)(seen[0] + seen[1]));
     ivf->training.is_draining = true;
     while (count-- > 0) {
         bzd_point_rotate(ivf->means[count], ivf->spare, ivf->space.width);
@@ -111,7 +112,7 @@ static bool advance(struct bzd_ivf *ivf, struct bzd_training_host *host) {
         return open_cells(ivf, cell);
     if (!load_point(ivf, host, bzd_ivf_cell_entry(cell, ivf->space.width, training->position++)))
         return false;
-    learn(ivf);
+    add_to_means(ivf);
     return true;
 }
 

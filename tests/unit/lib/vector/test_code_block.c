@@ -57,7 +57,7 @@ static void check_bounds(size_t width, bool is_inner) {
         exact[slot] = sign * bzd_metric_of_floats(query, point, width, is_inner);
     }
     struct bzd_estimator estimator = {query, width, tables, BZD_SIMD_PORTABLE, is_inner, .margin = 5};
-    bzd_estimator_aim(&estimator, centre, sign * bzd_metric_of_floats(query, centre, width, is_inner));
+    bzd_estimator_prepare(&estimator, centre, sign * bzd_metric_of_floats(query, centre, width, is_inner));
     (void)bzd_estimator_bound(&estimator, block, 0, portable);
     for (; estimator.simd <= bzd_simd_best(); estimator.simd++) {
         const uint64_t slots = bzd_estimator_bound(&estimator, block, portable[0], bounds);
