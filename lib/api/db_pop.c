@@ -6,13 +6,13 @@ static bool has_type(const struct bzd_value *value, unsigned type) {
     return value->type != NULL && value->type->number == type;
 }
 
-static bool is_list(const struct bzd_awaited *awaited, const struct bzd_value *value) {
-    (void)awaited;
+static bool is_list(const struct bzd_wait_condition *condition, const struct bzd_value *value) {
+    (void)condition;
     return has_type(value, BLITZDB_TYPE_LIST);
 }
 
-static bool is_sorted_set(const struct bzd_awaited *awaited, const struct bzd_value *value) {
-    (void)awaited;
+static bool is_sorted_set(const struct bzd_wait_condition *condition, const struct bzd_value *value) {
+    (void)condition;
     return has_type(value, BLITZDB_TYPE_SORTED_SET);
 }
 
@@ -100,10 +100,10 @@ static blitzdb_status attempt_pop(struct bzd_operation *operation, size_t ready_
     return bzd_key_list_run(operation, BLITZDB_SECTION_WRITES, take_from_first);
 }
 
-static struct bzd_awaited awaited_by_pop(const struct bzd_operation *operation, size_t index) {
+static struct bzd_wait_condition pop_condition(const struct bzd_operation *operation, size_t index) {
     const struct pop_call *pop = (const struct pop_call *)operation;
-    return (struct bzd_awaited){.key = bzd_slice_of(pop->keys[index].data, pop->keys[index].size),
-                                .is_ready = pop->type == BLITZDB_TYPE_LIST ? is_list : is_sorted_set};
+    return (struct bzd_wait_condition){.key = bzd_slice_of(pop->keys[index].data, pop->keys[index].size),
+                                       .is_ready = pop->type == BLITZDB_TYPE_LIST ? is_list : is_sorted_set};
 }
 
 static blitzdb_status run_pop(struct pop_call *pop, const blitzdb_wait *wait) {
@@ -118,7 +118,7 @@ static blitzdb_status run_pop(struct pop_call *pop, const blitzdb_wait *wait) {
 blitzdb_status blitzdb_list_pop_any(blitzdb *db, size_t key_count, const blitzdb_bytes keys[], unsigned end,
                                     uint64_t count, const blitzdb_wait *wait, blitzdb_element_fn see,
                                     void *user, blitzdb_pop_outcome *outcome_out) {
-    struct pop_call pop = {{db, key_count, attempt_pop, awaited_by_pop},
+    struct pop_call pop = {{db, key_count, attempt_pop, pop_condition},
                            keys,
                            BLITZDB_TYPE_LIST,
                            end,
@@ -133,7 +133,7 @@ blitzdb_status blitzdb_sorted_set_pop_any(blitzdb *db, size_t key_count, const b
                                           unsigned end, uint64_t count, const blitzdb_wait *wait,
                                           blitzdb_element_fn see, void *user,
                                           blitzdb_pop_outcome *outcome_out) {
-    struct pop_call pop = {{db, key_count, attempt_pop, awaited_by_pop},
+    struct pop_call pop = {{db, key_count, attempt_pop, pop_condition},
                            keys,
                            BLITZDB_TYPE_SORTED_SET,
                            end,
@@ -164,16 +164,17 @@ static blitzdb_status attempt_move(struct bzd_operation *operation, size_t ready
     return status == BLITZDB_NOT_FOUND ? BLITZDB_TIMED_OUT : status;
 }
 
-static struct bzd_awaited awaited_by_move(const struct bzd_operation *operation, size_t index) {
+static struct bzd_wait_condition move_condition(const struct bzd_operation *operation, size_t index) {
     (void)index;
-    return (struct bzd_awaited){.key = ((const struct move_call *)operation)->from, .is_ready = is_list};
+    return (struct bzd_wait_condition){.key = ((const struct move_call *)operation)->from,
+                                       .is_ready = is_list};
 }
 
 blitzdb_status blitzdb_list_move_wait(blitzdb *db, const void *key, size_t key_size, unsigned end,
                                       const void *to, size_t to_size, unsigned to_end,
                                       const blitzdb_wait *wait, blitzdb_element_fn see, void *user,
                                       blitzdb_outcome *outcome_out) {
-    struct move_call move = {{db, 1, attempt_move, awaited_by_move},
+    struct move_call move = {{db, 1, attempt_move, move_condition},
                              {key, key_size},
                              {to, to_size},
                              end,

@@ -118,27 +118,27 @@ static bool has_entries_after(const struct bzd_value *stream, blitzdb_stream_id 
     return bzd_rows_left(&rows) > 0;
 }
 
-static bool is_ready_alone(const struct bzd_awaited *awaited, const struct bzd_value *value) {
-    return value->type == &bzd_type_stream && has_entries_after(value, awaited->after);
+static bool is_ready_alone(const struct bzd_wait_condition *condition, const struct bzd_value *value) {
+    return value->type == &bzd_type_stream && has_entries_after(value, condition->after);
 }
 
-static bool is_ready_in_group(const struct bzd_awaited *awaited, const struct bzd_value *value) {
+static bool is_ready_in_group(const struct bzd_wait_condition *condition, const struct bzd_value *value) {
     struct bzd_stream_group group;
-    return value->type != &bzd_type_stream || !bzd_rows_group(value, awaited->group, &group) ||
+    return value->type != &bzd_type_stream || !bzd_rows_group(value, condition->group, &group) ||
            has_entries_after(value, group.last_id);
 }
 
-static struct bzd_awaited awaited_by_read(const struct bzd_operation *operation, size_t index) {
+static struct bzd_wait_condition read_condition(const struct bzd_operation *operation, size_t index) {
     const struct read_call *call = (const struct read_call *)operation;
     const blitzdb_stream_cursor *cursor = &call->cursors[index];
     const blitzdb_stream_reader *reader = call->options.reader;
-    struct bzd_awaited awaited = {.key = bzd_slice_of(cursor->key, cursor->key_size),
-                                  .is_ready = reader != NULL ? is_ready_in_group : is_ready_alone};
+    struct bzd_wait_condition condition = {.key = bzd_slice_of(cursor->key, cursor->key_size),
+                                           .is_ready = reader != NULL ? is_ready_in_group : is_ready_alone};
     if (reader != NULL)
-        awaited.group = bzd_slice_of(reader->group, reader->group_size);
+        condition.group = bzd_slice_of(reader->group, reader->group_size);
     else if (cursor->start == BLITZDB_STREAM_START_AFTER)
-        awaited.after = cursor->after;
-    return awaited;
+        condition.after = cursor->after;
+    return condition;
 }
 
 /* -- The call ---------------------------------------------------------------------------------------- */
@@ -164,7 +164,7 @@ static blitzdb_status prepare_cursor(blitzdb_stream_cursor *cursor, bool is_in_g
 blitzdb_status blitzdb_stream_read(blitzdb *db, size_t cursor_count, blitzdb_stream_cursor cursors[],
                                    const blitzdb_stream_read_options *options, const blitzdb_wait *wait,
                                    blitzdb_stream_read_fn see, void *user) {
-    struct read_call call = {.operation = {db, cursor_count, attempt_read, awaited_by_read},
+    struct read_call call = {.operation = {db, cursor_count, attempt_read, read_condition},
                              .cursors = cursors,
                              .see = see,
                              .user = user};

@@ -4,7 +4,7 @@ blitzdb_key *bzd_key_list_create(const struct bzd_operation *operation) {
     const blitzdb *db = operation->db;
     blitzdb_key *keys = bzd_alloc(&db->core->env, operation->key_count * sizeof *keys);
     for (size_t i = 0; keys != NULL && i < operation->key_count; i++) {
-        const struct bzd_slice key = operation->awaited(operation, i).key;
+        const struct bzd_slice key = operation->condition(operation, i).key;
         keys[i] = (blitzdb_key){key.data, key.size, db->keyspace};
     }
     return keys;

@@ -29,7 +29,7 @@ static blitzdb_status join_queues(struct waiting_call *call) {
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < operation->key_count && status == BLITZDB_OK; i++) {
         struct bzd_waiter *waiter = &call->waiters[i];
-        waiter->awaited = operation->awaited(operation, i);
+        waiter->condition = operation->condition(operation, i);
         waiter->db = operation->db;
         waiter->event = &call->event;
         waiter->ticket = ticket;

@@ -27,7 +27,7 @@ struct bzd_operation {
      */
     blitzdb_status (*attempt)(struct bzd_operation *operation, size_t ready_index);
     /** Returns the condition to wait for on the key with this index. It is called after the first attempt. */
-    struct bzd_awaited (*awaited)(const struct bzd_operation *operation, size_t index);
+    struct bzd_wait_condition (*condition)(const struct bzd_operation *operation, size_t index);
 };
 
 /** Checks the options, which may be NULL, and runs an operation whose handle and keys were checked. */

@@ -16,7 +16,7 @@ static void wake_first(void *user) {
     bzd_event_set(queue->first->event);
 }
 
-static bool is_same(const struct bzd_awaited *a, const struct bzd_awaited *b) {
+static bool is_same(const struct bzd_wait_condition *a, const struct bzd_wait_condition *b) {
     return a->is_ready == b->is_ready && a->after.ms == b->after.ms &&
            a->after.sequence == b->after.sequence && bzd_slice_equal(a->group, b->group) &&
            bzd_slice_equal(a->key, b->key);
@@ -27,7 +27,7 @@ static struct bzd_wait_queue *find(const struct bzd_waiter *waiter, const struct
          watch = watch->next) {
         struct bzd_wait_queue *queue = watch->user;
         if (watch->notify == wake_first && watch->hash == spot->hash &&
-            watch->selected == waiter->db->keyspace && is_same(&queue->first->awaited, &waiter->awaited))
+            watch->selected == waiter->db->keyspace && is_same(&queue->first->condition, &waiter->condition))
             return queue;
     }
     return NULL;
@@ -66,8 +66,8 @@ static void insert(struct bzd_wait_queue *queue, struct bzd_waiter *waiter) {
 
 blitzdb_status bzd_wait_queue_join(struct bzd_waiter *waiter) {
     struct bzd_spot spot;
-    bzd_spot_lock_outside(waiter->db, waiter->awaited.key, bzd_rwlock_write_acquire, bzd_rwlock_write_release,
-                          &spot);
+    bzd_spot_lock_outside(waiter->db, waiter->condition.key, bzd_rwlock_write_acquire,
+                          bzd_rwlock_write_release, &spot);
     struct bzd_wait_queue *queue = find(waiter, &spot);
     if (queue == NULL)
         queue = create(waiter->db, &spot);
@@ -94,15 +94,15 @@ static enum key_state examine(struct bzd_wait_queue *queue) {
     struct bzd_value value;
     const uint8_t *block;
     queue->watch.changed = false;
-    bzd_store_find_spot(store, waiter->db->keyspace, waiter->awaited.key, &spot);
+    bzd_store_find_spot(store, waiter->db->keyspace, waiter->condition.key, &spot);
     if (spot.hash != queue->watch.hash)
         return KEY_HAS_MOVED;
-    bzd_ref ref = bzd_spot_find(waiter->db, &spot, waiter->awaited.key, &block);
+    bzd_ref ref = bzd_spot_find(waiter->db, &spot, waiter->condition.key, &block);
     if (ref != 0)
         bzd_shard_value(spot.shard, ref, &value);
     else
         bzd_value_init(&value, spot.shard->home, NULL);
-    return waiter->awaited.is_ready(&waiter->awaited, &value) ? KEY_IS_READY : KEY_IS_NOT_READY;
+    return waiter->condition.is_ready(&waiter->condition, &value) ? KEY_IS_READY : KEY_IS_NOT_READY;
 }
 
 blitzdb_status bzd_wait_queue_poll(struct bzd_waiter *waiter, bool *is_ready_out) {

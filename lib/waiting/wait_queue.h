@@ -15,20 +15,20 @@
 #include "write/core.h"
 
 /** The condition that a call waits for on one key. Calls that wait for equal conditions share a queue. */
-struct bzd_awaited {
+struct bzd_wait_condition {
     struct bzd_slice key;
     /**
      * Returns true if the call has to try again. It runs under the shard's lock. If the key does not exist,
      * `value` is empty.
      */
-    bool (*is_ready)(const struct bzd_awaited *awaited, const struct bzd_value *value);
+    bool (*is_ready)(const struct bzd_wait_condition *condition, const struct bzd_value *value);
     struct bzd_slice group;  /**< the consumer group, for `is_ready` */
     blitzdb_stream_id after; /**< the last entry that was read, for `is_ready` */
 };
 
 /** The entry of one call in one queue. The call owns the entry, and fills in the first four fields. */
 struct bzd_waiter {
-    struct bzd_awaited awaited;
+    struct bzd_wait_condition condition;
     const blitzdb *db;
     struct bzd_event *event;      /**< wakes the call */
     uint64_t ticket;              /**< orders the calls by arrival */
