@@ -161,6 +161,11 @@ void bzs_connection_discard_replies(struct bzs_connection *connection) {
     connection->session.close_when_sent = true;
 }
 
+void bzs_connection_note_reset(struct bzs_connection *connection) {
+    connection->is_broken = connection->tunnel != NULL && !connection->session.is_forwarded;
+    connection->session.close_now |= !connection->is_broken;
+}
+
 /** Stores a size for other threads to read. */
 static void show(_Atomic uint32_t *shown, size_t size) {
     atomic_store_explicit(shown, size < UINT32_MAX ? (uint32_t)size : UINT32_MAX, memory_order_relaxed);

@@ -53,6 +53,7 @@ struct bzs_connection {
     struct bzs_tunnel *tunnel; /**< This end of the tunnel of a forwarded client, or NULL. */
     bool commands_left;        /**< `input` may hold a complete command, which can run without new input. */
     bool is_gathered;          /**< It is on the first loop because the load was light (balance.h). */
+    bool is_broken;            /**< See bzs_connection_note_reset(). */
     char addresses[];          /**< The remote and the local address, as two strings. */
 };
 
@@ -116,6 +117,13 @@ bool bzs_connection_is_held(const struct bzs_connection *connection);
  * after its earlier replies have been sent.
  */
 void bzs_connection_discard_replies(struct bzs_connection *connection);
+
+/**
+ * Notes that the client can receive no more replies, and closes the connection. A client that this member
+ * forwards is only marked as broken, because its commands may still be waiting for the tunnel, whereas those
+ * of a direct client would have run already. Its commands still run, and their replies are dropped.
+ */
+void bzs_connection_note_reset(struct bzs_connection *connection);
 
 /**
  * Returns true while no further command may run, because too much output is held or unread, because the

@@ -49,7 +49,8 @@ static bool note_received(struct bzs_worker *worker, const struct bzs_transfer *
     } else if (size == 0) {
         transfer->stream->has_ended = true;
     } else if (size != -EAGAIN && size != -EINTR) {
-        session->close_now = true;
+        transfer->stream->has_ended = true;
+        bzs_connection_note_reset(connection_of(transfer));
     }
     return size > 0;
 }
@@ -145,7 +146,7 @@ void bzs_receive_event(struct bzs_loop *loop, struct bzs_connection *connection,
     if (!has_run(connection) && bzs_connection_wants_input(connection) && (broken || (events & EPOLLIN) != 0))
         enqueue(loop, connection);
     else if (broken && !bzs_connection_wants_input(connection))
-        connection->session.close_now = true;
+        bzs_connection_note_reset(connection);
     bzs_link_append(&loop->active, &connection->active);
 }
 

@@ -53,6 +53,8 @@ static void note_sent(struct bzs_worker *worker, struct bzs_connection *connecti
         bzs_counter_add(&worker->counters.output_bytes, (uint64_t)sent);
         bzs_counter_add(&worker->counters.writes, 1);
         atomic_store_explicit(&session->last_ms, worker->tick_ms, memory_order_relaxed);
+    } else if (sent == -EPIPE || sent == -ECONNRESET) {
+        bzs_connection_note_reset(connection);
     } else if (sent < 0 && sent != -EAGAIN && sent != -EINTR) {
         session->close_now = true;
     }
@@ -74,7 +76,8 @@ static void send_output(struct bzs_loop *loop, struct bzs_connection *const *con
         bzs_connection_update_stats(
             connection); /* A client that has its reply must find CLIENT LIST up to date. */
         size_t sendable = bzs_connection_sendable(connection);
-        if ((sendable == 0 && !connection->stream.has_unsent) || connection->session.close_now)
+        if ((sendable == 0 && !connection->stream.has_unsent) || connection->session.close_now ||
+            connection->is_broken)
             continue;
         if (reply->values == NULL && sendable > 0 && sendable <= SEND_SIZE &&
             !connection->session.is_forwarded)
@@ -142,7 +145,8 @@ static void update_interest(struct bzs_loop *loop, struct bzs_connection *connec
         (bzs_connection_wants_input(connection) ? EPOLLIN : 0u) | (has_output ? EPOLLOUT : 0u);
     if (interest == connection->stream.interest)
         return;
-    struct epoll_event event = {.events = interest, .data.ptr = connection};
+    /* Epoll reports a reset even without any interest, and would otherwise repeat that in every iteration. */
+    struct epoll_event event = {.events = interest != 0 ? interest : EPOLLONESHOT, .data.ptr = connection};
     if (epoll_ctl(loop->epoll_fd, EPOLL_CTL_MOD, connection->stream.fd, &event) != 0) {
         connection->session.close_now = true;
         return;
@@ -150,10 +154,23 @@ static void update_interest(struct bzs_loop *loop, struct bzs_connection *connec
     connection->stream.interest = (uint16_t)interest;
 }
 
+/**
+ * Drops the output of a broken connection. A background command, such as a backup, is not continued for a
+ * client that has gone, so it closes the connection.
+ */
+static void drop_output(struct bzs_connection *connection) {
+    (void)bzs_connection_release(connection, UINT64_MAX);
+    bzs_reply_consume(&connection->reply, bzs_reply_pending(&connection->reply));
+    connection->stream.has_unsent = false;
+    connection->session.close_now |= connection->session.background != NULL;
+}
+
 /** Closes a connection that is done, or else decides which events it waits for next. */
 static void conclude(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_session *session = &connection->session;
     bzs_link_remove(&connection->active);
+    if (connection->is_broken)
+        drop_output(connection);
     if (bzs_reply_pending(&connection->reply) > 0)
         bzs_delivery_drop_if_over(connection);
     bzs_reply_give_back(&connection->reply, &loop->buffers);

@@ -8,6 +8,7 @@ import argparse
 import concurrent.futures
 import contextlib
 import hashlib
+import itertools
 import os
 import socket
 import struct
@@ -304,6 +305,23 @@ def the_end_of_the_input(leader, follower, _):
     same(ask_all(leader.client(), [("RPUSH", "abandoned", "job"), ("LLEN", "abandoned")]), [1, 1])
 
 
+def a_client_that_leaves_without_reading(leader, follower, _):
+    """Every command before one that blocks runs exactly once, although the replies cannot be delivered."""
+    count = ("INCR", "unread")
+    pipelines = [[count], [("PING",), count], [count, ("INFO",), count], [count, ("ROLE",)] * 50]
+    endings = [[], [("BLPOP", "nothing", 0), ("INFO",), count]]
+    for create, pipeline, ending, resets in itertools.product((Client, tunneled), pipelines, endings, (False, True)):
+        leader.ask("DEL", "unread")
+        client = create(follower)
+        client_id = client.ask("HELLO", 3)[b"id"]
+        client.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", resets, 0))
+        send(client, *pipeline, *ending)
+        client.close()
+        until(lambda: not describe(follower, client_id) and not describe(leader, client_id), "both sessions end")
+        case = (create.__name__, pipeline[:3], ending, resets)
+        same((leader.ask("GET", "unread"), case), (b"%d" % pipeline.count(count), case))
+
+
 def large_values_and_slow_clients(leader, follower, _):
     value = os.urandom(3 << 20)
     slow, quick = tunneled(follower), [tunneled(follower) for _ in range(4)]
@@ -353,6 +371,7 @@ def commands(options):
             administration_stays_on_the_member,
             clients_that_find_the_leader_are_redirected,
             the_end_of_the_input,
+            a_client_that_leaves_without_reading,
             large_values_and_slow_clients,
             the_leader_limits_its_clients,
         ):
@@ -611,6 +630,11 @@ def tls(options):
             connection = socket.create_connection((follower.host, ports[follower][0]), TIMEOUT_S)
             client = Client(follower, connection=certificates.context().wrap_socket(connection, server_hostname="localhost"))
             same(ask_all(client, [("SET", "a", value), ("GET", "a"), ("GET", "a")]), [OK, value, value])
+            client_id = client.ask("CLIENT", "ID")
+            send(client, *[("INCR", "unread"), ("ROLE",)] * 50)
+            client.close()
+            until(lambda: not describe(follower, client_id), "the session of a client that does not read ends")
+            same(follower.ask("GET", "unread"), b"50")
 
 
 def an_old_leader_redirects(options):
