@@ -129,6 +129,21 @@ static void run_if_permitted(struct bzs_call *call) {
 }
 
 /**
+ * Returns the key from which a claimed client takes. One transaction may have filled several of its keys, and
+ * the command prefers those that it names before the key of the ready queue.
+ */
+static struct bzs_slice preferred_key(const struct bzs_background *background,
+                                      const struct bzs_key_queue *ready) {
+    const struct bzs_key_queue_entry *entry = background->client.entries;
+    uint32_t type;
+    while (entry->queue != ready &&
+           (blitzdb_type_of(background->db, entry->queue->key, entry->queue->size, &type) != BLITZDB_OK ||
+            type != background->type))
+        entry++;
+    return (struct bzs_slice){entry->queue->key, entry->queue->size};
+}
+
+/**
  * Runs the command of a claimed client and wakes the client, after which the queue may have been freed. The
  * client stays blocked if another thread has taken the element first.
  */
@@ -137,7 +152,7 @@ static void serve(struct bzs_blocked_clients *clients, const struct bzs_key_queu
     const struct bzs_queued *queued = background->queued;
     assert(background->session->blocked == BZS_BEING_SERVED);
     assert(background->reply.size == 0);
-    background->ready_key = (struct bzs_slice){queue->key, queue->size};
+    background->ready_key = preferred_key(background, queue);
     bzs_proxy_session_run(background, run_if_permitted);
     if (background->reply.size == 0 && !background->reply.failed) {
         atomic_store(&background->session->blocked, BZS_BLOCKED);

@@ -124,6 +124,31 @@ def first_come_first_served(stage):
     same(stage.own.info("commandstats")["cmdstat_blpop"].split(",")[0], "calls=6")
 
 
+def first_key_first(stage):
+    """If one transaction fills several keys, a client takes from the one that it names first, as in Redis 8.8."""
+    lists, sorted_sets = ["RPUSH low l", "RPUSH high h"], ["ZADD low 1 l", "ZADD high 1 h"]
+    high, low, entries = [b"high", b"h"], [b"low", b"l"], [[b"1-1", [b"f", b"v"]]]
+    for lines, writes, replies in (
+        (["BLPOP none high low 0"], lists, [high]),
+        (["BRPOP high low 0"] * 2, lists, [high, low]),
+        (["BLPOP high low 0", "BLPOP low 0"], lists, [high, low]),
+        (["BLPOP high 0", "BLPOP high low 0"], lists[::-1], [high, low]),
+        (["BLMPOP 0 2 high low LEFT"], lists, [[b"high", [b"h"]]]),
+        (["BZPOPMIN high low 0", "BZPOPMAX high low 0"], sorted_sets, [high + [b"1"], low + [b"1"]]),
+        (["BZMPOP 0 2 high low MIN"], sorted_sets, [[b"high", [[b"h", b"1"]]]]),
+        (["BLMOVE low high LEFT LEFT 0", "BLPOP high low 0"], ["RPUSH low h l"], [b"h", high]),
+        (
+            ["XREAD BLOCK 0 STREAMS high low $ $"],
+            ["XADD low 1-1 f v", "XADD high 1-1 f v"],
+            [[[b"high", entries], [b"low", entries]]],
+        ),
+        (["BLPOP high low 0"], ["RPUSH low l", "SET high text"], [low]),  # Redis replies with WRONGTYPE.
+    ):
+        waiters = [stage.blocked(line, after=["FLUSHALL"]) for line in lines]
+        stage.run("MULTI", *writes, "EXEC")
+        same((lines, [waiter.read() for waiter in waiters]), (lines, replies))
+
+
 def new_client_beside_blocked_clients(stage):
     stage.blocked("BLPOP k 0")
     same(stage.run("RPUSH a 1", "RPUSH b 2", "BLPOP k b a 0"), [b"b", b"2"])
@@ -460,6 +485,7 @@ def queued_at_shutdown(stage):
 
 EVERYWHERE = [
     first_come_first_served,
+    first_key_first,
     new_client_beside_blocked_clients,
     every_way_to_a_key,
     each_its_type,
