@@ -1,10 +1,6 @@
 #include "blocking/wake.h"
 
 #include <assert.h>
-#include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "blocking/queues/ready_streams.h"
 #include "catalog/key_search.h"
@@ -236,45 +232,14 @@ bool bzs_wake_is_blocked_on_keys(const struct bzs_session *session) {
     return bzs_session_is_waiting(session) && session->suspension.reason == &for_keys;
 }
 
-/**
- * Copies the command of a client that is still in its queues, or returns NULL if there is no memory. Each `$`
- * of XREAD is replaced with the ID that it meant, because resolving it again would skip the entries added in
- * between.
- */
-static struct bzs_queued *copy_for_retry(const struct bzs_background *background) {
-    enum { ID_SIZE = 2 * sizeof("18446744073709551615") };
-    const struct bzs_queued *blocked = background->queued;
-    const size_t id_count = background->type == BLITZDB_TYPE_STREAM ? background->client.entry_count : 0;
-    struct bzs_slice *argv = malloc(blocked->argc * sizeof(*argv) + id_count * ID_SIZE);
-    if (argv == NULL)
-        return NULL;
-    memcpy(argv, blocked->argv, blocked->argc * sizeof(*argv));
-    for (size_t i = 0; i < id_count; i++) {
-        const blitzdb_stream_id after = background->client.entries[i].after;
-        struct bzs_slice *id = &argv[blocked->argc - id_count + i];
-        char *text = (char *)&argv[blocked->argc] + i * ID_SIZE;
-        snprintf(text, ID_SIZE, "%" PRIu64 "-%" PRIu64, after.ms, after.sequence);
-        if (bzs_slice_is(*id, "$"))
-            *id = bzs_slice_of(text);
-    }
-    size_t size;
-    struct bzs_queued *copy = bzs_queued_create(blocked->command, argv, blocked->argc, &size);
-    free(argv);
-    return copy;
-}
-
 bool bzs_wake_to_retry(struct bzs_session *session) {
     struct bzs_background *background = session->background;
-    struct bzs_blocked_clients *clients = &session->worker->server->blocked_clients;
-    if (!bzs_wake_is_blocked_on_keys(session))
+    if (!bzs_wake_is_blocked_on_keys(session) ||
+        !bzs_blocked_clients_withdraw(&session->worker->server->blocked_clients, &background->client))
         return false;
-    pthread_mutex_lock(&clients->mutex);
-    const bool is_served = background->client.entry_count == 0;
-    struct bzs_queued *copy = is_served ? NULL : copy_for_retry(background);
-    bzs_blocked_clients_remove(clients, &background->client);
-    pthread_mutex_unlock(&clients->mutex);
-    if (is_served)
-        return false;
+    const struct bzs_queued *blocked = background->queued;
+    size_t size;
+    struct bzs_queued *copy = bzs_queued_create(blocked->command, blocked->argv, blocked->argc, &size);
     bzs_reply_take(session->reply, &background->invalidations);
     bzs_reply_init(&background->invalidations);
     (void)bzs_session_wake(session);

@@ -3,9 +3,12 @@
  * @brief XREAD and XREADGROUP, which read new entries and may block.
  *
  * A blocked command runs again when any of its keys has entries for it (blocking/wake.h), and then reads all
- * its keys. The ids that `$` resolved to are stored with its entries in the queues of blocked clients.
+ * its keys.
  */
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "blocking/queues/ready_streams.h"
 #include "blocking/wake.h"
@@ -93,9 +96,7 @@ static bool read_cursor(const struct bzs_call *call, const struct reading *readi
     const char sign = sign_of(call, condition, i);
     blitzdb_stream_cursor *cursor = &reading->cursors[i];
     *cursor = (blitzdb_stream_cursor){key.data, key.size, .start = BLITZDB_STREAM_START_AFTER};
-    if (sign == '$' && has_waited(call))
-        cursor->after = call->session->background->client.entries[i].after;
-    else if (sign == (is_in_group(call) ? '>' : '$'))
+    if (sign == (is_in_group(call) ? '>' : '$'))
         cursor->start = BLITZDB_STREAM_START_NEW;
     else if (sign == '+' && !is_in_group(call))
         cursor->start = BLITZDB_STREAM_START_LAST;
@@ -265,16 +266,34 @@ static bool answer(struct bzs_call *call, const struct reading *reading) {
     return status != BLITZDB_TIMED_OUT;
 }
 
+/**
+ * Blocks the client, with each `$` replaced by the id that it means now. Resolving it again when the command
+ * runs later, here or on a new leader, would skip the entries that were added in between.
+ */
 static void await_entries(struct bzs_call *call, struct reading *reading) {
-    struct bzs_stream_ids ids;
-    if (!bzs_stream_ids_init(&ids, call, id_index(&reading->condition, 0), reading->condition.count))
-        return;
-    for (size_t i = 0; i < reading->condition.count; i++)
-        ids.list[i] = reading->cursors[i].after;
-    reading->condition.after = ids.list;
-    if (!bzs_wake_when_ready(call, &reading->condition))
+    enum { ID_SIZE = 2 * sizeof("18446744073709551615") };
+    struct bzs_wake_condition *condition = &reading->condition;
+    struct bzs_slice *argv =
+        malloc(call->argc * sizeof(*argv) + condition->count * (sizeof(*condition->after) + ID_SIZE));
+    if (argv == NULL) {
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
-    bzs_stream_ids_deinit(&ids);
+        return;
+    }
+    struct bzs_call resolved = *call;
+    resolved.argv = memcpy(argv, call->argv, call->argc * sizeof(*argv));
+    condition->after = (blitzdb_stream_id *)&argv[call->argc];
+    for (size_t i = 0; i < condition->count; i++) {
+        const blitzdb_stream_id id = condition->after[i] = reading->cursors[i].after;
+        char *text = (char *)&condition->after[condition->count] + i * ID_SIZE;
+        if (sign_of(call, condition, i) == '$') {
+            snprintf(text, ID_SIZE, "%" PRIu64 "-%" PRIu64, id.ms, id.sequence);
+            argv[id_index(condition, i)] = bzs_slice_of(text);
+        }
+    }
+    call->session->worker->input_size = 0; /* The arguments must be copied, since not all are in the input. */
+    if (!bzs_wake_when_ready(&resolved, condition))
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    free(argv);
 }
 
 static void answer_or_wait(struct bzs_call *call, struct reading *reading) {

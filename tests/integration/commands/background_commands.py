@@ -309,6 +309,17 @@ def huge_arguments(stage):
     same(stage.run("GET again"), huge)
 
 
+def huge_stream_key(stage):
+    """The arguments of this command cannot stay in the input, because its `$` is replaced."""
+    key = b"k" * (1 << 20)
+    same(stage.own.ask("XADD", key, "1-1", "f", "old"), b"1-1")
+    waiter = stage.client()
+    waiter.connection.sendall(encode("XREAD", "BLOCK", 0, "STREAMS", key, "$"))
+    wait_until(lambda: stage.own.info("clients")["blocked_clients"] == "1", "it is blocked")
+    same(stage.own.ask("XADD", key, "1-2", "f", "new"), b"1-2")
+    same(waiter.read(), [[key, [[b"1-2", [b"f", b"new"]]]]])
+
+
 def others_continue(stage):
     stage.fill()
     stage.run("SETRANGE text 300000 x")
@@ -497,6 +508,7 @@ EVERYWHERE = [
     answers_in_order,
     told_and_counted,
     huge_arguments,
+    huge_stream_key,
 ]
 IN_ONE_THREAD = [
     paused_after_an_offloaded_write,
