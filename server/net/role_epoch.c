@@ -109,12 +109,18 @@ static void review_session(void *user, struct bzs_session *session) {
     invalidate_watches_and_schedule(loop, session);
 }
 
+/** A client that blocked before the group joined a cluster may have keys in several slots. */
 static bool awaits_lost_key(const struct bzs_session *session) {
     const struct bzs_queued *queued = session->background->queued;
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
-    return bzs_wake_is_blocked_on_keys(session) &&
-           bzs_keys_find(queued->command, queued->argv, queued->argc, ranges) > 0 &&
-           bzs_router_is_foreign_key(session->worker->server->cluster, queued->argv[ranges[0].first]);
+    if (!bzs_wake_is_blocked_on_keys(session))
+        return false;
+    const size_t count = bzs_keys_find(queued->command, queued->argv, queued->argc, ranges);
+    for (size_t i = 0; i < count; i++)
+        for (size_t key = ranges[i].first; key <= ranges[i].last; key += ranges[i].step)
+            if (bzs_router_is_foreign_key(session->worker->server->cluster, queued->argv[key]))
+                return true;
+    return false;
 }
 
 static void end_background_commands(struct bzs_loop *loop) {

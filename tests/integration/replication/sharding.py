@@ -133,6 +133,21 @@ def meeting(one, two):
     same(one.ask("GET", "a"), moved("a", two))
 
 
+def blocked_before_meeting(one, two):
+    """A client that blocked on keys of two slots is woken when either of them moves."""
+    lines = ["BLPOP a b 0", "BLPOP b a 0", "BLMOVE b a LEFT LEFT 0", "XREAD BLOCK 0 STREAMS b a $ $", "BLPOP b c 0"]
+    *woken, patient = clients = [one.client() for _ in lines]
+    for client, line in zip(clients, lines):
+        client.connection.sendall(encode(*line.split()))
+    until(lambda: one.info("clients")["blocked_clients"] == str(len(lines)), "all wait")
+    same(meet(one, two), b"OK")
+    same(move(one, UPPER, two), "")
+    until(lambda: one.info("clients")["blocked_clients"] == "1", "only the client whose keys stay is blocked")
+    for client in woken:
+        refused(client.read(), "CROSSSLOT")
+    patient.close()
+
+
 def rules(one, two):
     client = one.client()
     for words, error in (
@@ -431,6 +446,8 @@ def main():
         if has_scripts(pair[0]):
             functions_during_moves(*pair)
         recovery(first, pair[1])
+    with Group(*server, size=1) as first, Group(*server, size=1) as second:
+        blocked_before_meeting(first.leader(), second.leader())
     with Group(*server) as first, Group(*server) as second:
         one_group(first)
         lost_leaders(first, second, options.rounds)
