@@ -213,12 +213,13 @@ bool bzs_wake_when_ready(struct bzs_call *call, const struct bzs_wake_condition 
     struct bzs_background *background = bzs_background_create(call);
     if (background == NULL)
         return false;
+    background->queued->timeout = condition->timeout;
     pthread_mutex_lock(&clients->mutex);
     bool has_joined = join(clients, background, condition);
     if (has_joined) {
         call->session->background = background;
-        bzs_session_suspend(call,
-                            (struct bzs_suspension){.reason = &for_keys, .until_ms = condition->until_ms});
+        bzs_session_suspend(
+            call, (struct bzs_suspension){.reason = &for_keys, .until_ms = condition->timeout.until_ms});
     }
     signal_for(clients, background);
     serve_ready(clients, background);
@@ -240,6 +241,8 @@ bool bzs_wake_to_retry(struct bzs_session *session) {
     const struct bzs_queued *blocked = background->queued;
     size_t size;
     struct bzs_queued *copy = bzs_queued_create(blocked->command, blocked->argv, blocked->argc, &size);
+    if (copy != NULL)
+        copy->timeout = blocked->timeout;
     bzs_reply_take(session->reply, &background->invalidations);
     bzs_reply_init(&background->invalidations);
     (void)bzs_session_wake(session);

@@ -24,7 +24,7 @@
 struct bzs_wake_condition {
     size_t first, count; /**< The range of the arguments that are keys. */
     uint32_t type;       /**< The ::blitzdb_type that one of the keys must hold. */
-    int64_t until_ms;
+    struct bzs_timeout timeout;
     /** For each stream, the ID after which it must have entries. It may be NULL. */
     blitzdb_stream_id *after;
     /** The argument that names a consumer group, or 0. The group must have new entries, or be gone. */
@@ -38,8 +38,8 @@ bool bzs_wake_when_ready(struct bzs_call *call, const struct bzs_wake_condition 
 bool bzs_wake_is_blocked_on_keys(const struct bzs_session *session);
 
 /**
- * Wakes a blocked client so that its command is dispatched again. Returns false if the session is not blocked
- * on keys, or if its command has already run.
+ * Wakes a blocked client so that its command is dispatched again, with the same deadline. Returns false if
+ * the session is not blocked on keys, or if its command has already run.
  */
 bool bzs_wake_to_retry(struct bzs_session *session);
 

@@ -81,7 +81,7 @@ bool bzs_block(struct bzs_call *call, const struct bzs_block *block) {
         take_from(call, block, &background->ready_key, 1);
         return true;
     }
-    bool may_wait = block->until_ms != 0 && bzs_call_may_suspend(call);
+    bool may_wait = block->timeout.until_ms != 0 && bzs_call_may_suspend(call);
     /*
      * If the client may block, only the keys before the first key that has other waiting clients are tried
      * now.
@@ -93,7 +93,7 @@ bool bzs_block(struct bzs_call *call, const struct bzs_block *block) {
     if (take_from(call, block, keys, count))
         return true;
     struct bzs_wake_condition condition = {
-        .first = block->first, .count = block->count, .type = block->type, .until_ms = block->until_ms};
+        .first = block->first, .count = block->count, .type = block->type, .timeout = block->timeout};
     if (may_wait && !bzs_wake_when_ready(call, &condition))
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
     return may_wait;
@@ -111,18 +111,20 @@ static bool to_deadline(struct bzs_call *call, double timeout_ms, int64_t *until
     return true;
 }
 
-bool bzs_arg_timeout(struct bzs_call *call, size_t index, int64_t *until_ms_out) {
+bool bzs_arg_timeout(struct bzs_call *call, size_t index, struct bzs_timeout *timeout_out) {
     double seconds;
     if (!bzs_parse_double(call->argv[index], &seconds))
         return bzs_refuse(call, "ERR timeout is not a float or out of range");
-    return to_deadline(call, seconds * 1000, until_ms_out);
+    *timeout_out = (struct bzs_timeout){.index = (uint32_t)index};
+    return to_deadline(call, seconds * 1000, &timeout_out->until_ms);
 }
 
-bool bzs_arg_timeout_ms(struct bzs_call *call, size_t index, int64_t *until_ms_out) {
+bool bzs_arg_timeout_ms(struct bzs_call *call, size_t index, struct bzs_timeout *timeout_out) {
     int64_t timeout_ms;
     if (!bzs_parse_integer(call->argv[index], &timeout_ms))
         return bzs_refuse(call, "ERR timeout is not an integer or out of range");
-    return to_deadline(call, (double)timeout_ms, until_ms_out);
+    *timeout_out = (struct bzs_timeout){.index = (uint32_t)index, .is_in_ms = true};
+    return to_deadline(call, (double)timeout_ms, &timeout_out->until_ms);
 }
 
 bool bzs_arg_either(struct bzs_call *call, size_t index, const char *const words[2], unsigned *which_out) {

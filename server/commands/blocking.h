@@ -12,9 +12,9 @@
 
 /** Describes what a command takes from its keys, and how long it may block. */
 struct bzs_block {
-    size_t first, count; /**< The range of the arguments that are keys. */
-    uint32_t type;       /**< The ::blitzdb_type that ends the wait. */
-    int64_t until_ms;    /**< The deadline from bzs_arg_timeout(), or 0 if the command does not block. */
+    size_t first, count;        /**< The range of the arguments that are keys. */
+    uint32_t type;              /**< The ::blitzdb_type that ends the wait. */
+    struct bzs_timeout timeout; /**< It comes from bzs_arg_timeout(), or is zeroed. */
     /** Takes from the first of these keys that has elements and replies, perhaps with an error. Returns false
      * without a reply if all of them are absent. */
     bool (*take)(struct bzs_call *call, const blitzdb_bytes *keys, size_t count, void *user);
@@ -30,10 +30,10 @@ bool bzs_block(struct bzs_call *call, const struct bzs_block *block);
 /**
  * Parses a timeout in seconds, which may have a fraction; 0 means none. Returns false after an error reply.
  */
-bool bzs_arg_timeout(struct bzs_call *call, size_t index, int64_t *until_ms_out);
+bool bzs_arg_timeout(struct bzs_call *call, size_t index, struct bzs_timeout *timeout_out);
 
 /** Like bzs_arg_timeout(), but for a timeout in whole milliseconds. */
-bool bzs_arg_timeout_ms(struct bzs_call *call, size_t index, int64_t *until_ms_out);
+bool bzs_arg_timeout_ms(struct bzs_call *call, size_t index, struct bzs_timeout *timeout_out);
 
 /** Finds out which of two words an argument is, as 0 or 1. Returns false after an error reply. */
 bool bzs_arg_either(struct bzs_call *call, size_t index, const char *const words[2], unsigned *which_out);

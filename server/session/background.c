@@ -19,8 +19,7 @@ static struct bzs_queued *borrow(const struct bzs_command *command, const struct
     struct bzs_queued *queued = malloc(sizeof(*queued) + argc * sizeof(*argv));
     if (queued == NULL)
         return NULL;
-    queued->command = command;
-    queued->argc = argc;
+    *queued = (struct bzs_queued){.command = command, .argc = argc};
     memcpy(queued->argv, argv, argc * sizeof(*argv));
     return queued;
 }

@@ -11,8 +11,8 @@
  * - A follower that shuts down has the leader drain the clients that it forwards (::BZS_TUNNEL_DRAIN).
  *
  * A consumer that is already blocked is dispatched again, so that routing.h postpones it too. A member that
- * has never seen a consumer skips the drain. If a transfer fails, the consumers block anew, with their full
- * timeouts.
+ * has never seen a consumer skips the drain. If a transfer fails, the consumers block again for the rest of
+ * their timeouts.
  */
 #ifndef BLITZDB_SERVER_DRAIN_H
 #define BLITZDB_SERVER_DRAIN_H

@@ -93,8 +93,7 @@ struct bzs_queued *bzs_queued_create(const struct bzs_command *command, const st
     struct bzs_queued *queued = malloc(size);
     if (queued == NULL)
         return NULL;
-    queued->command = command;
-    queued->argc = argc;
+    *queued = (struct bzs_queued){.command = command, .argc = argc};
     char *to = (char *)&queued->argv[argc];
     for (size_t i = 0; i < argc; i++) {
         queued->argv[i] = (struct bzs_slice){to, argv[i].size};

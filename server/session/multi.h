@@ -29,9 +29,18 @@
 #include "base/map.h"
 #include "catalog/declaration.h"
 
-/** One command of a queue; its arguments stand behind it. */
+/** The timeout of a blocking command. */
+struct bzs_timeout {
+    /** The deadline on the monotonic clock. It is INT64_MAX for none, and 0 if the command does not block. */
+    int64_t until_ms;
+    uint32_t index; /**< The argument that holds the timeout. */
+    bool is_in_ms;  /**< That argument counts milliseconds instead of seconds. */
+};
+
+/** A copy of a command that runs later. The bytes of its arguments follow `argv` in the same block. */
 struct bzs_queued {
     const struct bzs_command *command;
+    struct bzs_timeout timeout; /**< It is zeroed unless the command has already been blocked. */
     size_t argc;
     struct bzs_slice argv[];
 };

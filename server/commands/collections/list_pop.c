@@ -33,7 +33,7 @@ static void pop_or_wait(struct bzs_call *call, unsigned end) {
     struct bzs_block block = {
         .first = 1, .count = call->argc - 2, .type = BLITZDB_TYPE_LIST, .take = bzs_pop_take, .user = &pop};
 
-    if (bzs_arg_timeout(call, call->argc - 1, &block.until_ms) && !bzs_block(call, &block))
+    if (bzs_arg_timeout(call, call->argc - 1, &block.timeout) && !bzs_block(call, &block))
         bzs_reply_null_array(call->reply);
 }
 
@@ -55,7 +55,7 @@ static void run_lmpop(struct bzs_call *call) {
     struct bzs_block block = {.type = BLITZDB_TYPE_LIST, .take = bzs_pop_take, .user = &pop};
 
     if (!bzs_arg_multi_pop(call, may_block(call) ? 2 : 1, ends, &block, &pop) ||
-        (may_block(call) && !bzs_arg_timeout(call, 1, &block.until_ms)))
+        (may_block(call) && !bzs_arg_timeout(call, 1, &block.timeout)))
         return;
     if (!bzs_block(call, &block))
         bzs_reply_null_array(call->reply);
@@ -93,7 +93,7 @@ static void move_or_wait(struct bzs_call *call, struct move *move) {
     struct bzs_block block = {
         .first = 1, .count = 1, .type = BLITZDB_TYPE_LIST, .take = take_and_put, .user = move};
 
-    if (may_block(call) && !bzs_arg_timeout(call, call->argc - 1, &block.until_ms))
+    if (may_block(call) && !bzs_arg_timeout(call, call->argc - 1, &block.timeout))
         return;
     if (!bzs_block(call, &block))
         bzs_reply_null(call->reply);

@@ -28,7 +28,7 @@ static void pop_or_wait(struct bzs_call *call, unsigned end) {
                               .take = bzs_pop_take,
                               .user = &pop};
 
-    if (bzs_arg_timeout(call, call->argc - 1, &block.until_ms) && !bzs_block(call, &block))
+    if (bzs_arg_timeout(call, call->argc - 1, &block.timeout) && !bzs_block(call, &block))
         bzs_reply_null_array(call->reply);
 }
 
@@ -38,7 +38,7 @@ static void pop_many(struct bzs_call *call, bool waits) {
     struct bzs_block block = {.type = BLITZDB_TYPE_SORTED_SET, .take = bzs_pop_take, .user = &pop};
 
     if (!bzs_arg_multi_pop(call, waits ? 2 : 1, ends, &block, &pop) ||
-        (waits && !bzs_arg_timeout(call, 1, &block.until_ms)))
+        (waits && !bzs_arg_timeout(call, 1, &block.timeout)))
         return;
     if (!bzs_block(call, &block))
         bzs_reply_null_array(call->reply);

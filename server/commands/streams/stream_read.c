@@ -40,7 +40,7 @@ static bool needs_group(struct bzs_call *call, const char *option) {
 /** Parses one option, and advances `at` to its last argument. */
 static bool read_option(struct bzs_call *call, size_t *at, struct reading *reading) {
     if (bzs_stream_option_is(call, *at, "block"))
-        return bzs_arg_timeout_ms(call, ++*at, &reading->condition.until_ms);
+        return bzs_arg_timeout_ms(call, ++*at, &reading->condition.timeout);
     if (bzs_stream_option_is(call, *at, "count"))
         return bzs_stream_count(call, ++*at, &reading->limit);
     if (*at + 2 < call->argc && bzs_arg_is(call->argv[*at], "group")) {
@@ -299,7 +299,7 @@ static void await_entries(struct bzs_call *call, struct reading *reading) {
 static void answer_or_wait(struct bzs_call *call, struct reading *reading) {
     if (answer(call, reading) || has_waited(call))
         return;
-    if (reading->condition.until_ms == 0 || !bzs_call_may_suspend(call))
+    if (reading->condition.timeout.until_ms == 0 || !bzs_call_may_suspend(call))
         bzs_reply_null_array(call->reply);
     else
         await_entries(call, reading);
@@ -372,7 +372,7 @@ static bool is_long(const struct bzs_call *call) {
     struct reading reading;
     uint64_t count = 0;
     trial.reply = &nowhere;
-    bool is_open = read_options(&trial, &reading) && reading.condition.until_ms == 0 &&
+    bool is_open = read_options(&trial, &reading) && reading.condition.timeout.until_ms == 0 &&
                    (reading.limit == 0 || reading.limit >= BZS_LONG_ELEMENTS);
     bzs_reply_deinit(&nowhere);
     for (size_t i = 0; is_open && i < reading.condition.count; i++)

@@ -235,6 +235,25 @@ static void conclude_background(struct bzs_session *session) {
     }
 }
 
+/**
+ * Dispatches a suspended command again. If the command was blocked before, its timeout argument is replaced
+ * with the time that is left, so that the deadline also holds on a new leader to which it is forwarded.
+ */
+static void dispatch_again(struct bzs_session *session, struct bzs_queued *queued) {
+    const struct bzs_timeout timeout = queued->timeout;
+    char text[sizeof("9223372036854775807e-3")];
+    if (timeout.until_ms != 0 && timeout.until_ms != INT64_MAX) {
+        const int64_t left_ms = timeout.until_ms - session->worker->tick_ms;
+        /* At least a millisecond is left, because a timeout of 0 would never end. */
+        snprintf(text, sizeof(text), "%lld%s", left_ms > 0 ? (long long)left_ms : 1,
+                 timeout.is_in_ms ? "" : "e-3");
+        queued->argv[timeout.index] = bzs_slice_of(text);
+    }
+    bzs_session_run(session, queued->argv, queued->argc);
+    if (session->suspension.queued != NULL)
+        session->suspension.queued->timeout = timeout;
+}
+
 void bzs_session_resume(struct bzs_session *session) {
     assert(bzs_session_is_woken(session));
     enum bzs_resumption resumption = session->suspension.reason->resumption;
@@ -249,7 +268,7 @@ void bzs_session_resume(struct bzs_session *session) {
     if (resumption == BZS_RESUME_LOGIN)
         conclude_delayed_login(session, queued);
     else
-        bzs_session_run(session, queued->argv, queued->argc);
+        dispatch_again(session, queued);
     bzs_account_close(session);
     bzs_queued_destroy(queued);
 }

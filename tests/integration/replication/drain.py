@@ -101,6 +101,32 @@ def a_failed_transfer(group, leader, follower):
     same(leader.ask("LRANGE", "jobs", 0, -1), [b"second"])
 
 
+def timeouts_go_on(group, leader, follower):
+    """A reader moves to the new leader after the drain, and waits there only for the rest of its timeout."""
+    admin, consumer, reader = (leader.client() for _ in range(3))
+    timeout_s = DRAIN_S + 2
+    block(leader, consumer, *POP)
+    began = time.monotonic()
+    block(leader, reader, "XREAD", "BLOCK", int(timeout_s * 1000), "STREAMS", "events", "$")
+    same(admin.ask("CLUSTER", "HANDOVER", follower.address), OK)
+    same(reader.read(), None)
+    waited_s = time.monotonic() - began
+    expect(timeout_s <= waited_s < timeout_s + DRAIN_S, "the reader waited for %.1f seconds" % waited_s)
+
+
+def a_timeout_that_ends_in_a_failed_transfer(group, leader, follower):
+    admin, consumer = leader.client(), leader.client()
+    timeout_s = DRAIN_S - 1
+    block(leader, consumer, "BRPOP", "jobs", timeout_s)
+    send(admin, ("CLUSTER", "HANDOVER", follower.address))
+    await_drain(leader)
+    follower.kill()
+    fails(admin.read(), "ERR")
+    failed = time.monotonic()
+    same(consumer.read(), None)
+    expect(time.monotonic() - failed < timeout_s - 1, "the timeout does not start again")
+
+
 def run(case, server):
     with Group(server, "--group-forward", "yes", "--threads", 1, election_ms=ELECTION_MS) as group:
         case(group, group.leader(), group.followers()[0])
@@ -112,7 +138,7 @@ def main():
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
     cases = [a_transfer, a_shutdown_of_the_leader, a_shutdown_of_a_follower, a_failed_transfer]
-    cases.append(a_stopping_follower_is_not_made_the_leader)
+    cases += [a_stopping_follower_is_not_made_the_leader, timeouts_go_on, a_timeout_that_ends_in_a_failed_transfer]
     chosen = [case for case in cases if not options.cases or case.__name__ in options.cases]
     with concurrent.futures.ThreadPoolExecutor(len(cases)) as pool:  # The cases mostly wait.
         for case, outcome in [(case, pool.submit(run, case, options.server)) for case in chosen]:

@@ -4,6 +4,7 @@
 #include "refuse_allocations.h"
 #include "server_fixture.h"
 #include "session/dispatch/run.h"
+#include "session/suspend.h"
 
 static struct bzs_connection *client, *other;
 
@@ -104,6 +105,36 @@ Test(suspended, retries_a_blocked_command) {
 
     expect_reply(client, "", "");
     cr_assert(client->session.close_when_sent);
+}
+
+static void pause_clients(int64_t until_ms) {
+    server->hub.pause_all = true;
+    server->hub.pause_until_ms = until_ms;
+    server->hub.watching |= BZS_WATCHING_PAUSE;
+}
+
+/* A retried command waits only for the rest of its timeout, even if it is postponed on the way. */
+Test(suspended, a_retried_command_keeps_its_deadline) {
+    const char *const commands[] = {
+        "BLPOP a b 1000\r\n", "BLMPOP 1000 1 a LEFT\r\n", "BLMOVE a b LEFT LEFT 1000\r\n",
+        "BZPOPMIN a 1e3\r\n", "BZMPOP 1000 1 a MIN\r\n",  "XREAD BLOCK 5 BLOCK 1000000 STREAMS a $\r\n"};
+    for (size_t i = 0; i < sizeof(commands) / sizeof(*commands); i++) {
+        suspend(client, commands[i]);
+        const int64_t until_ms = client->session.suspension.until_ms;
+        pause_clients(INT64_MAX);
+        cr_assert(bzs_suspended_retry(loop, &client->session));
+        suspend(client, "");
+        pause_clients(0);
+        bzs_suspended_wake(loop, &client->session);
+
+        /* The deadline moves closer instead of the clock, which the handler reads by itself. */
+        client->session.suspension.queued->timeout.until_ms -= 900000;
+        suspend(client, "");
+
+        const int64_t error_ms = client->session.suspension.until_ms - (until_ms - 900000);
+        cr_assert(error_ms >= 0 && error_ms < 50000, "%s: %lld", commands[i], (long long)error_ms);
+        bzs_session_cancel_suspension(&client->session);
+    }
 }
 
 /* A command that cannot be copied for later closes its connection, and never runs. */
