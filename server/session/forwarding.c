@@ -1,10 +1,14 @@
 #include "session/forwarding.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 #include "base/decimal.h"
 #include "pubsub/peer.h"
 #include "session/shared/group_events.h"
 #include "session/shared/offloaded_scripts.h"
 #include "session/shared/shared.h"
+#include "session/status.h"
 #include "session/suspend.h"
 
 /** The session waits for its tunnel. The tunnel's code (net/tunnel_follower.h) wakes it or sets its deadline.
@@ -29,10 +33,18 @@ static bool is_foreign_id(const struct bzs_server *server, uint64_t id) {
     return id != 0 && (id <= server->forwarding.first_client_id || id > server->next_client_id);
 }
 
-/** Returns true for a CONFIG SET that only chooses keyspace notifications, which the leader publishes. */
-static bool chooses_events(const struct bzs_call *call) {
-    return (call->command->traits & BZS_CHANGES_SETTINGS) != 0 && call->argc == 4 &&
-           bzs_slice_is(call->argv[2], BZS_EVENTS_SETTING);
+/**
+ * Returns the argument of a CONFIG SET that names the setting for keyspace notifications, which the leader
+ * publishes. Returns 0 unless the call names that setting exactly once.
+ */
+static size_t find_events_setting(const struct bzs_call *call) {
+    size_t index = 0, count = 0;
+    for (size_t i = 2; (call->command->traits & BZS_CHANGES_SETTINGS) != 0 && i + 1 < call->argc; i += 2)
+        if (bzs_slice_is(call->argv[i], BZS_EVENTS_SETTING)) {
+            index = i;
+            count++;
+        }
+    return count == 1 && call->argc % 2 == 0 ? index : 0;
 }
 
 /**
@@ -48,8 +60,14 @@ enum bzs_place bzs_forwarding_place_of(const struct bzs_call *call, bool uses_da
     const struct bzs_command *command = call->command;
     enum bzs_command_family family = command->family;
     if (needs_leader || (command->traits & BZS_NEEDS_LEADERS_SESSION) != 0 ||
-        is_foreign_id(call->server, killed_id(call)) || chooses_events(call))
+        is_foreign_id(call->server, killed_id(call)))
         return BZS_PLACE_LEADER;
+    if (find_events_setting(call) != 0) {
+        if (!call->session->is_forwarded && !bzs_multi_is_open(call->session->multi))
+            return BZS_PLACE_BOTH;
+        /* The leader lets a forwarded client change no other setting. */
+        return call->argc == 4 ? BZS_PLACE_LEADER : BZS_PLACE_MEMBER;
+    }
     if ((command->traits & BZS_FOLLOWS_SESSION) != 0)
         return BZS_PLACE_SESSION;
     /* Commands with secret arguments, such as AUTH, run here so that no password travels to the leader. */
@@ -106,8 +124,9 @@ bool bzs_forwarding_open(struct bzs_call *call, const struct bzs_group_view *vie
 bool bzs_forwarding_pass(struct bzs_call *call, enum bzs_place place) {
     struct bzs_session *session = call->session;
     const struct bzs_forwarder *forwarder = session->worker->owner->forwarder;
-    enum bzs_forwarding_turn turn =
-        place == BZS_PLACE_MEMBER ? forwarder->pause(session) : BZS_FORWARDING_SEND;
+    enum bzs_forwarding_turn turn = place == BZS_PLACE_MEMBER || place == BZS_PLACE_BOTH
+                                        ? forwarder->pause(session)
+                                        : BZS_FORWARDING_SEND;
     if (turn == BZS_FORWARDING_RUN_HERE)
         return false;
     if (turn == BZS_FORWARDING_WAIT)
@@ -118,6 +137,46 @@ bool bzs_forwarding_pass(struct bzs_call *call, enum bzs_place place) {
         atomic_store_explicit(&session->command, call->command, memory_order_relaxed);
         bzs_command_wipe(call->command, call->argv, call->argc);
     }
+    return true;
+}
+
+/** Runs a CONFIG SET without the setting at `index`. Returns true without a reply if it succeeds. */
+static bool set_others(struct bzs_call *call, size_t index) {
+    const uint64_t errors = call->reply->errors, output_begin = bzs_reply_stream_end(call->reply);
+    struct bzs_call others = *call;
+    struct bzs_slice *argv = malloc(call->argc * sizeof(*argv));
+    if (argv == NULL) {
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+        return false;
+    }
+    others.argc -= 2;
+    others.argv = memcpy(argv, call->argv, index * sizeof(*argv));
+    memcpy(&argv[index], &call->argv[index + 2], (others.argc - index) * sizeof(*argv));
+    call->command->handler(&others);
+    free(argv);
+    if (call->reply->errors != errors)
+        return false;
+    bzs_reply_truncate(call->reply, output_begin);
+    return true;
+}
+
+/*
+ * The handler does not see the setting, because it would send it to the other members. That message could
+ * reach the leader after a later change that went through a tunnel, and undo it.
+ */
+bool bzs_forwarding_set_events(struct bzs_call *call) {
+    const size_t index = find_events_setting(call);
+    int64_t events;
+    if (index == 0 || !bzs_group_events_parse(call->argv[index + 1], &events))
+        return false;
+    if (call->argc > 4 && !set_others(call, index))
+        return true;
+    const struct bzs_slice argv[] = {call->argv[0], call->argv[1], call->argv[index], call->argv[index + 1]};
+    struct bzs_call forwarded = *call;
+    forwarded.argv = argv;
+    forwarded.argc = sizeof(argv) / sizeof(*argv);
+    bzs_group_events_apply(call->server, events);
+    call->session->worker->owner->forwarder->send(&forwarded);
     return true;
 }
 

@@ -16,11 +16,12 @@ struct bzs_group_view;
 /** The pause between two attempts to open a tunnel. */
 enum { BZS_FORWARDING_RETRY_MS = 25 };
 
-/** Where a command of a client that can be forwarded runs. */
+/** Where a command of a client that can be forwarded runs. The last two places need a tunnel. */
 enum bzs_place {
     BZS_PLACE_MEMBER,  /**< It always runs on the member to which the client has connected. */
     BZS_PLACE_SESSION, /**< It runs on the leader if the client has a tunnel, but does not open one. */
     BZS_PLACE_LEADER,
+    BZS_PLACE_BOTH, /**< It runs as bzs_forwarding_set_events() describes. */
 };
 
 /** The result of the attempt to open a tunnel. */
@@ -65,6 +66,13 @@ bool bzs_forwarding_open(struct bzs_call *call, const struct bzs_group_view *vie
 
 /** Forwards or suspends a call of a client that has a tunnel. Returns false if the call must run here. */
 bool bzs_forwarding_pass(struct bzs_call *call, enum bzs_place place);
+
+/**
+ * Runs a CONFIG SET that includes `notify-keyspace-events` for a client whose tunnel is paused. All settings
+ * change here, and that one is also forwarded, so that the leader uses it before the client gets its reply.
+ * Returns false, and does nothing, for any other call.
+ */
+bool bzs_forwarding_set_events(struct bzs_call *call);
 
 /** On the leader: returns true if a forwarded client may not make this call of ::BZS_PLACE_MEMBER. */
 bool bzs_forwarding_forbids(const struct bzs_call *call);

@@ -422,7 +422,7 @@ bool bzs_routing_forward(struct bzs_call *call) {
 static bool begins_forwarding(struct bzs_call *call, enum need need) {
     struct bzs_group_view view;
     char leader[BZS_MEMBER_ADDRESS_SIZE];
-    if (!bzs_forwarding_applies_to(call->session) || place_of(call, need) != BZS_PLACE_LEADER)
+    if (!bzs_forwarding_applies_to(call->session) || place_of(call, need) < BZS_PLACE_LEADER)
         return false;
     bzs_raft_status_view(call->server->raft_status, &view);
     if (view.leader_id != view.id && bzs_replication_leader(&view, leader) && !call->server->stopping &&

@@ -9,6 +9,7 @@
 #include "session/dispatch/monitor.h"
 #include "session/dispatch/scope.h"
 #include "session/dispatch/transaction.h"
+#include "session/forwarding.h"
 #include "session/routing.h"
 #include "session/shared/deferred.h"
 #include "session/shared/offloaded_scripts.h"
@@ -209,7 +210,8 @@ void bzs_modes_track_at_commit(const struct bzs_call *call) {
 
 void bzs_modes_handle(struct bzs_call *call, bzs_handler handler) {
     bzs_modes_track(call);
-    handler(call);
+    if (!call->session->has_tunnel || !bzs_forwarding_set_events(call))
+        handler(call);
     bzs_modes_track(call);
     if ((atomic_load(&call->server->hub.watching) & BZS_WATCHING_MONITORS) != 0)
         bzs_monitor_show(call);

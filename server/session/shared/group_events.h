@@ -20,6 +20,12 @@ void bzs_group_events_init(struct bzs_server *server);
 /** Sends this member's setting to the other members, if `group-forward` is on. */
 void bzs_group_events_send(struct bzs_server *server);
 
+/** Parses a value of the setting. Returns false if it is invalid, or longer than any member sends it. */
+bool bzs_group_events_parse(struct bzs_slice value, int64_t *events_out);
+
+/** Changes this member's setting at once, without telling the other members. */
+void bzs_group_events_apply(struct bzs_server *server, int64_t events);
+
 /** Handles ::BZS_BUS_EVENTS, whose content is the letters of the setting. It does not block. */
 void bzs_group_events_receive(struct bzs_server *server, struct bzs_slice message);
 

@@ -78,7 +78,7 @@ struct bzs_forwarding {
     _Atomic uint64_t commands;       /**< The commands that this member has forwarded. */
     _Atomic uint64_t failures;       /**< How often a known leader could not take a client. */
     struct bzs_job events_job;       /**< It applies `received_events` (group_events.h). */
-    _Atomic int64_t received_events; /**< The last `notify-keyspace-events` from another member. */
+    _Atomic int64_t received_events; /**< The last `notify-keyspace-events` that is to be applied. */
 };
 
 /** The leader, as Sentinel clients are told about it. */

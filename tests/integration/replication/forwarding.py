@@ -217,6 +217,30 @@ def any_member_turns_notifications_on(leader, follower, other):
     same(leader.ask("CONFIG", "GET", "timeout")[1], b"0")
 
 
+def notifications_are_on_at_the_reply(leader, follower, _):
+    name, subscriber = "notify-keyspace-events", Client(follower)
+    subscriber.ask("SUBSCRIBE", "__keyevent@0__:set")
+    for create, before, after in [*itertools.product((Client, tunneled), ((), ("slowlog-max-len", 128)), ((), ("timeout", 900)))] * 3:
+        client = create(follower)
+        commands = [("CONFIG", "SET", *before, name, "$E", *after), ("SET", "at once", 1), ("PUBLISH", "__keyevent@0__:set", 1)]
+        same(ask_all(client, commands), [OK, OK, 1])
+        same([subscriber.read()[2], subscriber.read()[2]], [b"at once", b"1"])
+        leader.ask("CONFIG", "SET", name, "K")
+        until(lambda: follower.ask("CONFIG", "GET", name)[1] == b"K", "the follower has all messages of the leader")
+        same(ask_all(client, [("CONFIG", "SET", *before, name, "", *after), ("CONFIG", "GET", name)])[1][1], b"")
+    same([each.ask("CONFIG", "GET", "timeout")[1] for each in (leader, follower)], [b"0", b"900"])
+
+    for wrong in (name, "E", "timeout", "x"), (name, "?", "timeout", 5), (name, "E", name, "E"), (name, "E", "timeout"):
+        fails(client.ask("CONFIG", "SET", *wrong), "ERR")
+    same((leader.ask("CONFIG", "GET", name)[1], follower.ask("CONFIG", "GET", "timeout")[1]), (b"", b"900"))
+    send(client, ("CLIENT", "REPLY", "SKIP"), ("CONFIG", "SET", name, "", "timeout", 0), ("ECHO", "heard"))
+    same(client.read(), b"heard")
+    for each in (client, Client(follower)):
+        same(ask_all(each, [("MULTI",), ("CONFIG", "SET", name, ""), ("EXEC",)])[2], [OK])
+    client.ask("MULTI")
+    fails(client.ask("CONFIG", "SET", name, "", "timeout", 5), "ERR 'config|set' would run on the leader")
+
+
 def local_replies_never_split_a_push(leader, follower, _):
     client, message = Client(follower, 3), os.urandom(400 << 10)
     send(client, ("SUBSCRIBE", "large"))
@@ -366,6 +390,7 @@ def commands(options):
             *[scripts] * options.scripts,
             messages,
             any_member_turns_notifications_on,
+            notifications_are_on_at_the_reply,
             local_replies_never_split_a_push,
             rights,
             administration_stays_on_the_member,
