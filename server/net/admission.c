@@ -10,8 +10,8 @@
 
 enum {
     ACCEPTS_MAX = 16,                   /* The most connections accepted from one socket in one iteration. */
-    LISTEN_AGAIN_MS = 100,              /* rest after running out of descriptors */
-    EXHAUSTION_LOG_INTERVAL_MS = 10000, /* how often the log is told about that */
+    LISTEN_AGAIN_MS = 100,              /* The pause after the descriptors have run out. */
+    EXHAUSTION_LOG_INTERVAL_MS = 10000, /* The least time between two warnings about that. */
 };
 
 static const char too_many[] = "-ERR max number of clients reached\r\n";
@@ -74,7 +74,7 @@ static void refuse(struct bzs_server *server, struct bzs_stream *stream, const c
         snprintf(why, sizeof(why), "%.*s", (int)strcspn(text + 1, "\r"), text + 1);
         bzs_stream_note_failure(stream, &server->tls, why);
     } else {
-        (void)stream->transport->send(stream, &part, 1); /* who cannot be told finds out by the close */
+        (void)stream->transport->send(stream, &part, 1); /* If this fails, the client still sees the close. */
     }
     stream->transport->close(stream);
     atomic_fetch_add(&server->connections_rejected, 1);
@@ -86,8 +86,10 @@ static bool is_local(int fd) {
     return bzs_address_is_local(address);
 }
 
-/** Half of the places, so that those who know the password always find one; with few places that means
- * nothing. */
+/**
+ * Unauthenticated clients may use half of `maxclients`, so that a client with the password can still connect.
+ * At least `FEW` of them are allowed.
+ */
 static unsigned unauthenticated_max(const struct bzs_server *server) {
     enum { FEW = 16 };
     return server->clients_max / 2 > FEW ? server->clients_max / 2 : FEW;
@@ -104,7 +106,7 @@ void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream,
         refuse(server, stream, too_many_unauthenticated);
         return;
     }
-    /* Counted first and given back on refusal: two threads cannot both take the last place. */
+    /* The client is counted before the check, so that two threads cannot both take the last place. */
     if (atomic_fetch_add(&server->client_count, 1) >= server->clients_max) {
         atomic_fetch_sub(&server->client_count, 1);
         refuse(server, stream, too_many);

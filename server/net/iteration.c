@@ -22,7 +22,7 @@
 
 enum {
     EVENTS_MAX = 256,              /* The most ready sockets handled in one iteration. */
-    STOP_MS = 5000,                /* what a stopping loop grants clients that do not read */
+    STOP_MS = 5000,                /* How long a stopping loop waits for clients to read. */
     TRACKING_EVICTIONS_MAX = 1000, /* The most tracked keys evicted in one iteration. */
 };
 
@@ -33,7 +33,7 @@ static struct bzs_connection *first_of(const struct bzs_link *list) {
 static void handle(struct bzs_loop *loop, const struct epoll_event *event) {
     if (event->data.ptr == loop) {
         eventfd_t count;
-        (void)eventfd_read(loop->wake_fd, &count); /* it may have been read before */
+        (void)eventfd_read(loop->wake_fd, &count); /* It does not matter if the counter is already 0. */
     } else if (bzs_listener_has(&loop->acceptor->listener, event->data.ptr)) {
         bzs_admission_accept(loop, event->data.ptr);
     } else if (!bzs_forwarding_note_events(loop, event->data.ptr, event->events) &&
@@ -42,13 +42,13 @@ static void handle(struct bzs_loop *loop, const struct epoll_event *event) {
     }
 }
 
-/** Stops accepting, takes what has arrived, and lets every client go once it has its replies. */
+/** Stops accepting, receives the last input, and has each client closed once it has its replies. */
 static void begin_stop(struct bzs_loop *loop) {
     struct bzs_worker *worker = &loop->worker;
     loop->stop_by_ms = worker->tick_ms + STOP_MS;
     bzs_admission_end(loop);
     pthread_mutex_lock(&worker->sessions_mutex);
-    worker->closed = true; /* from here on the list is this thread's alone */
+    worker->closed = true; /* No other thread adds a session from now on. */
     pthread_mutex_unlock(&worker->sessions_mutex);
     for (struct bzs_link *link = worker->sessions.next; link != &worker->sessions; link = link->next)
         bzs_receive_last(loop, bzs_connection_of(BZS_LINK_OWNER(link, struct bzs_session, all)));
@@ -60,12 +60,12 @@ static int64_t sooner(const struct bzs_loop *loop, int64_t wait_ms, int64_t unti
     return left_ms < wait_ms ? left_ms : wait_ms;
 }
 
-/** Milliseconds to wait for events; -1: until there are some. */
+/** Returns the timeout for epoll_wait() in milliseconds, or -1 for no timeout. */
 static int wait_ms(const struct bzs_loop *loop) {
     const struct bzs_worker *worker = &loop->worker;
     int64_t wait = INT_MAX;
     bool gathers = loop->must_sync && !bzs_syncer_is_busy(&worker->server->syncer);
-    bool is_called = atomic_load(&worker->events) != 0; /* by itself too, which wakes nobody */
+    bool is_called = atomic_load(&worker->events) != 0; /* A worker that notifies itself is not woken. */
     bool evicts = bzs_tracking_is_over_limit(&worker->server->hub);
     if (gathers || is_called || evicts || !bzs_link_is_alone(&loop->runnable))
         return 0;

@@ -107,8 +107,8 @@ bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_f
         bzs_connection_destroy(connection);
         return false;
     }
+    /* The loop may be waiting without a timeout, and now has the deadline of a login to watch. */
     if (is_unauthenticated)
-        bzs_loop_wake(
-            &loop->worker); /* it may be waiting for nothing in particular, and has to watch the time now */
+        bzs_loop_wake(&loop->worker);
     return true;
 }

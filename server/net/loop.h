@@ -78,7 +78,7 @@ struct bzs_loop {
     pthread_t thread;
     bool has_thread;
 
-    /* Only for the own thread */
+    /* Only the loop's own thread uses these fields. */
     struct bzs_receive_batch receive_batch;
     struct bzs_resp_batch batch;   /**< the commands being run */
     struct bzs_reply_pool buffers; /**< The output buffers of connections that have no output. */
@@ -89,10 +89,10 @@ struct bzs_loop {
      * iteration.
      */
     int64_t iteration_ms;
-    int64_t swept_ms;   /**< when idle clients were last looked for */
-    int64_t stop_by_ms; /**< when a stopping loop gives up on clients that do not read; 0: not stopping */
+    int64_t swept_ms;             /**< when idle clients were last looked for */
+    int64_t stop_by_ms;           /**< When a stopping loop closes the clients that do not read, or 0. */
     int64_t listen_again_ms;      /**< when to accept again after descriptors ran out; 0: accepting */
-    int64_t exhaustion_logged_ms; /**< when the log was last told that descriptors ran out */
+    int64_t exhaustion_logged_ms; /**< When the last warning about a lack of descriptors was logged. */
     struct bzs_link active;       /**< The connections to finish in this iteration. */
     struct bzs_link runnable;     /**< The connections with buffered commands for the next iteration. */
     struct bzs_link held;         /**< The connections with held replies. */
@@ -101,11 +101,11 @@ struct bzs_loop {
     bool watches_soft_limits;     /**< a client is above its soft limit of output */
     bool must_write_out;          /**< The log must be written before this iteration's replies are sent. */
     unsigned newly_held;          /**< The number of holds since the last request for a sync. */
-    bool must_sync;               /**< replies were held, or clients wait, and the syncer was not asked */
+    bool must_sync;               /**< Replies or clients wait for a sync that has not been requested yet. */
     unsigned batch_iterations;    /**< The iterations that may still pass before the sync is requested. */
-    uint64_t durable_seen;        /**< what waits for this position or less has been let go */
+    uint64_t durable_seen;        /**< The replies up to this log position have been released. */
     uint64_t advances_seen;       /**< The last value seen of the server's `raft_notifications`. */
-    uint64_t failures_seen;       /**< failures of the syncer already dealt with */
+    uint64_t failures_seen;       /**< The number of sync failures that the loop has handled. */
     int64_t close_writers_ms;     /**< When the clients that wrote to this former leader are closed, or 0. */
     struct bzs_deadlines blocked; /**< The sessions that are blocked on keys; see net/suspended.h. */
     struct bzs_forwarding_state forwarding;

@@ -16,7 +16,7 @@ bool bzs_sweep_is_due(const struct bzs_loop *loop) {
            !bzs_link_is_alone(&loop->worker.waiting) || loop->spares.count > 0;
 }
 
-/** True if a client has not logged in for longer than that may take. */
+/** Returns true if a client that has to log in has not done so within `login-timeout`. */
 static bool is_overdue(const struct bzs_loop *loop, const struct bzs_session *session) {
     struct bzs_config *config = session->worker->server->config;
     return !session->authenticated && (session->is_sentinel || !session->worker->server->access.is_open) &&
@@ -24,7 +24,7 @@ static bool is_overdue(const struct bzs_loop *loop, const struct bzs_session *se
            loop->iteration_ms - session->unauthenticated_since_ms > config->login_timeout_s * 1000;
 }
 
-/** True if a client is silent for longer than `timeout` allows. */
+/** Returns true if a client has been silent for longer than `timeout` allows. */
 static bool is_idle(const struct bzs_loop *loop, const struct bzs_session *session) {
     int64_t timeout_ms = session->worker->server->config->timeout_s * 1000;
     bool listens = (session->modes & (BZS_MODE_SUBSCRIBED | BZS_MODE_MONITOR)) != 0;

@@ -17,8 +17,10 @@ bool bzs_address_is_path(const char *address);
 /** True if the peer is on this machine. */
 bool bzs_address_is_local(const char *address);
 
-/** Writes what tells one peer from another where attempts are counted: the address without its port, of IPv6
- * the network of 64 bits; zeros for sockets in the file system. */
+/**
+ * Writes the key under which the login attempts of a peer are counted. It is the IPv4 address, the first 64
+ * bits of an IPv6 address, or zeros for a Unix socket.
+ */
 void bzs_address_key(const char *address, unsigned char key_out[16]);
 
 #endif

@@ -45,10 +45,10 @@ struct bzs_queued {
     struct bzs_slice argv[];
 };
 
-/** Copies a command with its arguments into one block. NULL: memory ran out. */
+/** Copies a command with its arguments into one block. Returns NULL if memory ran out. */
 struct bzs_queued *bzs_queued_create(const struct bzs_command *command, const struct bzs_slice *argv,
                                      size_t argc, size_t *size_out);
-/** Releases it; NULL is allowed. */
+/** Frees a copied command, which may be NULL. */
 void bzs_queued_destroy(struct bzs_queued *queued);
 
 /** Returns true for a write command, and for a script that may write. */
@@ -60,7 +60,7 @@ static inline bool bzs_command_may_write(const struct bzs_command *command) {
 /** What a session has queued and watches. */
 struct bzs_multi {
     bool open;                /**< MULTI was called */
-    bool spoiled;             /**< a command was refused: EXEC will be, too */
+    bool spoiled;             /**< a command was refused, so EXEC will fail */
     bool has_lost_watch;      /**< a role epoch has ended since WATCH, which counts as a changed key */
     unsigned flags;           /**< ::bzs_command_flags of all commands together */
     unsigned traits;          /**< ::bzs_command_traits of all commands together */
@@ -72,11 +72,11 @@ struct bzs_multi {
     size_t memory_bytes; /**< of the queue and the watches */
     blitzdb_watch **watches;
     size_t watch_count, watch_capacity;
-    struct bzs_watched *watched; /**< their keys, as a list */
-    struct bzs_map watched_map;  /**< and by hash: no key is watched twice */
+    struct bzs_watched *watched; /**< the watched keys as a list */
+    struct bzs_map watched_map;  /**< the same keys by hash, so that none is watched twice */
 };
 
-/** Drops everything: queue, watches, the state. NULL is allowed. */
+/** Frees a transaction with its queue and its watches. It may be NULL. */
 void bzs_multi_destroy(struct bzs_multi *multi);
 
 /** True while commands are queued. */
@@ -84,7 +84,7 @@ static inline bool bzs_multi_is_open(const struct bzs_multi *multi) {
     return multi != NULL && multi->open;
 }
 
-/** Adds a command at the end of the queue; false: memory ran out. */
+/** Adds a command at the end of the queue. Returns false if memory ran out. */
 bool bzs_multi_add(struct bzs_multi *multi, const struct bzs_command *command, const struct bzs_slice *argv,
                    size_t argc);
 
@@ -96,7 +96,7 @@ struct bzs_multi_key {
     uint64_t hash; /**< a keyed hash, because clients choose the names */
 };
 
-/** Begins to watch a key, unless it does; false: memory ran out. */
+/** Watches a key, unless the transaction already does. Returns false if memory ran out. */
 bool bzs_multi_watch(struct bzs_multi *multi, const struct bzs_multi_key *key);
 
 #endif

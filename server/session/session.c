@@ -124,7 +124,7 @@ void bzs_session_deinit(struct bzs_session *session) {
         bzs_peer_retire(peer);
     bzs_count_change(&session->worker->watcher_count, session->watch_count > 0, false);
     bzs_multi_destroy(session->multi);
-    bzs_session_set_authenticated(session, true); /* nobody who is out any more */
+    bzs_session_set_authenticated(session, true); /* It no longer counts as unauthenticated. */
     bzs_user_release(session->user);
     free(session->name);
     free(session->library_name);
@@ -168,7 +168,7 @@ void bzs_session_set_durability(struct bzs_session *session, enum bzs_durability
         [BZS_DURABILITY_DEFAULT] = session->worker->server->config->appendfsync == BZS_APPENDFSYNC_EVERYSEC
                                        ? BLITZDB_DURABILITY_INTERVAL
                                        : BLITZDB_DURABILITY_NONE,
-        [BZS_DURABILITY_ALWAYS] = BLITZDB_DURABILITY_NONE, /* the syncer syncs, not this thread */
+        [BZS_DURABILITY_ALWAYS] = BLITZDB_DURABILITY_NONE, /* The syncer thread does the sync. */
         [BZS_DURABILITY_EVERYSEC] = BLITZDB_DURABILITY_INTERVAL,
         [BZS_DURABILITY_NO] = BLITZDB_DURABILITY_NONE,
     };

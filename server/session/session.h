@@ -44,16 +44,16 @@ enum bzs_durability {
     BZS_DURABILITY_NO,
 };
 
-/** What is unusual about a session; flags of `modes`. */
+/** The flags of a session's `modes`. */
 enum bzs_session_modes {
-    BZS_MODE_SUBSCRIBED = 1,       /**< to a channel or a pattern */
+    BZS_MODE_SUBSCRIBED = 1,       /**< it subscribes to a channel or a pattern */
     BZS_MODE_MONITOR = 2,          /**< sees the commands of others */
     BZS_MODE_REPLY_OFF = 4,        /**< CLIENT REPLY OFF */
     BZS_MODE_REPLY_SKIP = 8,       /**< the command that runs is not answered */
-    BZS_MODE_REPLY_SKIP_NEXT = 16, /**< the next one will not be */
+    BZS_MODE_REPLY_SKIP_NEXT = 16, /**< the next command is not answered */
     BZS_MODE_CACHING = 32,         /**< CLIENT CACHING, for the next command */
-    BZS_MODE_NO_EVICT = 64,        /**< CLIENT NO-EVICT; shown, nothing more */
-    BZS_MODE_NO_TOUCH = 128,       /**< CLIENT NO-TOUCH; shown, nothing more */
+    BZS_MODE_NO_EVICT = 64,        /**< CLIENT NO-EVICT, which only CLIENT LIST uses */
+    BZS_MODE_NO_TOUCH = 128,       /**< CLIENT NO-TOUCH, which only CLIENT LIST uses */
 };
 
 /** The addresses of a session that has none. */
@@ -72,7 +72,7 @@ struct bzs_session {
     /* Changed by commands, only in the thread of the worker */
     blitzdb *db;                      /**< the keyspace's handle, with the session's durability */
     struct bzs_multi *multi;          /**< what MULTI has queued and WATCH watches; NULL: nothing */
-    uint64_t wrote_up_to;             /**< end of the log after the last turn that wrote */
+    uint64_t wrote_up_to;             /**< the end of the log after its last write */
     int64_t unauthenticated_since_ms; /**< when the session became unauthenticated, by `tick_ms` */
     struct bzs_suspension suspension;
     /**
@@ -87,8 +87,8 @@ struct bzs_session {
     bool holds_replies; /**< writes are answered after their sync */
     bool authenticated; /**< set by bzs_session_set_authenticated() */
     bool in_exec;       /**< a transaction or script is running, so no command may suspend */
-    bool wrote;         /**< a write command ran in this turn */
-    bool must_hold;     /**< one of them is answered after its sync only */
+    bool wrote;         /**< a write command ran in this iteration */
+    bool must_hold;     /**< the reply to such a write must wait for its sync */
     bool close_when_sent;     /**< run nothing more, and close once the output has been sent */
     bool close_now;           /**< close at once and drop the output */
     bool accepts_lag : 1;     /**< READONLY was called, so a follower may answer reads */
@@ -119,7 +119,7 @@ struct bzs_session {
     _Atomic uint8_t modes;                       /**< ::bzs_session_modes */
     _Atomic uint8_t blocked;                     /**< ::bzs_session_blocked, which other threads may change */
     _Atomic bool has_timeout;                    /**< the session is blocked with a deadline */
-    _Atomic bool killed;                         /**< others may say that it has to be closed */
+    _Atomic bool killed;                         /**< it has to be closed; other threads may set this */
     bool is_registered;                          /**< bzs_sessions_add() has added it */
     _Atomic uint32_t watch_count;                /**< the number of watched keys after the last iteration */
     struct bzs_link all;                         /**< in the worker's list of all sessions */
@@ -133,11 +133,11 @@ struct bzs_session {
      */
     _Atomic(struct bzs_peer *) peer;
     _Atomic(const struct bzs_command *) command; /**< the last one run, NULL before the first */
-    _Atomic int64_t last_ms;                     /**< when the last bytes came or went, on the same clock */
-    _Atomic uint32_t input_bytes, input_room;    /**< as of the end of the last turn */
-    _Atomic uint32_t output_bytes, output_room;  /**< as of then */
-    _Atomic uint32_t multi_bytes;                /**< of the queue of MULTI, as of then */
-    _Atomic int multi_commands;                  /**< in that queue, -1: none */
+    _Atomic int64_t last_ms;                     /**< when bytes were last received or sent, by `tick_ms` */
+    _Atomic uint32_t input_bytes, input_room;    /**< the input buffer after the last iteration */
+    _Atomic uint32_t output_bytes, output_room;  /**< the output buffer after the last iteration */
+    _Atomic uint32_t multi_bytes;                /**< the size of the MULTI queue at that time */
+    _Atomic int multi_commands;                  /**< the commands in that queue, or -1 outside MULTI */
 };
 
 /**
@@ -157,13 +157,13 @@ void bzs_session_deinit(struct bzs_session *session);
 /** Ends subscriptions, tracking, monitoring and muted replies, for RESET and for the end of the session. */
 void bzs_session_leave(struct bzs_session *session);
 
-/** Brings the session back to how it began: what RESET does, the protocol and the login included. */
+/** Restores the initial state of the session, including its protocol and login, as RESET does. */
 void bzs_session_reset(struct bzs_session *session);
 
-/** Chooses the keyspace; false if there is no such one. */
+/** Selects a keyspace. Returns false if it does not exist. */
 bool bzs_session_select(struct bzs_session *session, unsigned keyspace);
 
-/** Chooses the durability of the writes to come. Without a log, all are the same. */
+/** Sets the durability of the session's later writes. It has no effect without a WAL. */
 void bzs_session_set_durability(struct bzs_session *session, enum bzs_durability durability);
 
 /**
@@ -207,7 +207,7 @@ void bzs_session_set_protocol(struct bzs_session *session, int protocol);
 /** Turns a mode on or off. */
 void bzs_session_set_mode(struct bzs_session *session, unsigned mode, bool on);
 
-/** Replaces one of the texts shown by CLIENT LIST; empty: none. False if memory ran out. */
+/** Replaces a text that CLIENT LIST shows. An empty value removes it. Returns false if memory ran out. */
 bool bzs_session_set_text(struct bzs_session *session, char **text, struct bzs_slice value);
 
 /**
@@ -258,7 +258,7 @@ static inline bool bzs_session_awaits_hash(const struct bzs_session *session) {
     return !session->authenticated && reason != NULL && (session->background != NULL || reason->awaits_hash);
 }
 
-/** The address of this side. */
+/** Returns the server's address of the connection. */
 static inline const char *bzs_session_local_address(const struct bzs_session *session) {
     return session->address + strlen(session->address) + 1;
 }

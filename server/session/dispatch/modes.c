@@ -82,8 +82,10 @@ static const struct bzs_suspend_reason for_pause = {.resumption = BZS_RESUME_DIS
                                                     .is_open_ended = true,
                                                     .is_over = is_pause_over};
 
-/** Puts the command off if the server pauses. Who finds that the time is up takes the pause back, so that
- * commands need not look at it any more. */
+/**
+ * Postpones the command if CLIENT PAUSE applies to it, and returns true then. The first command that finds
+ * the pause expired clears it, so that later commands skip this check.
+ */
 static bool postpones(struct bzs_call *call) {
     struct bzs_session *session = call->session;
     struct bzs_hub *hub = &call->server->hub;
@@ -163,7 +165,7 @@ bool bzs_modes_admit(struct bzs_call *call) {
 
 /* ---- Running it ---- */
 
-/** True if the keys of this command have to be remembered for the client. */
+/** Returns true if CLIENT TRACKING has to remember the keys of this command. */
 static bool is_tracked(const struct bzs_call *call, const struct bzs_peer *peer) {
     unsigned flags = peer != NULL ? atomic_load_explicit(&peer->tracking, memory_order_relaxed) : 0;
     bool is_marked = (call->session->modes & BZS_MODE_CACHING) != 0;
@@ -217,7 +219,10 @@ void bzs_modes_handle(struct bzs_call *call, bzs_handler handler) {
         bzs_monitor_show(call);
 }
 
-/** Confirmations of subscriptions are pushes, which are never muted; +QUEUED and errors are none. */
+/**
+ * Returns true if the command has confirmed a subscription. That is a push, which is never muted, unlike
+ * +QUEUED or an error.
+ */
 static bool is_push(const struct bzs_call *call, uint64_t output_begin) {
     const struct bzs_reply *reply = call->reply;
     bool pushes = call->command != NULL && (call->command->traits & BZS_PUSHES) != 0;
@@ -227,8 +232,10 @@ static bool is_push(const struct bzs_call *call, uint64_t output_begin) {
     return first != '+' && first != '-';
 }
 
-/** CLIENT CACHING counts for the next command that is none of CLIENT's, refused or not, and for all of a
- * transaction. */
+/**
+ * Ends the effect of CLIENT CACHING. It lasts for the next command other than CLIENT, even a refused one, or
+ * for a whole transaction.
+ */
 static void forget_caching(const struct bzs_call *call) {
     bool is_client = call->command != NULL && (call->command->traits & BZS_KEEPS_CACHING) != 0;
     bool is_queueing = bzs_multi_is_open(call->session->multi);
@@ -238,11 +245,11 @@ static void forget_caching(const struct bzs_call *call) {
         bzs_session_set_mode(call->session, BZS_MODE_CACHING, false);
 }
 
-/** Lets CLIENT REPLY have its effect. */
+/** Removes the command's reply if CLIENT REPLY has muted it, and advances CLIENT REPLY SKIP. */
 static void mute(struct bzs_call *call, uint64_t output_begin) {
     struct bzs_session *session = call->session;
     unsigned modes = session->modes;
-    if (bzs_session_is_waiting(session)) /* it is answered later */
+    if (bzs_session_is_waiting(session)) /* The reply does not exist yet. */
         return;
     if ((modes & (BZS_MODE_REPLY_OFF | BZS_MODE_REPLY_SKIP)) != 0 && !is_push(call, output_begin))
         bzs_reply_truncate(call->reply, output_begin);

@@ -13,7 +13,7 @@
 #include "session/session.h"
 #include "session/shared/shared.h"
 
-/** True if a step of this module may have something to do. */
+/** Returns true if a function of this module may have something to do. */
 static inline bool bzs_modes_matter(const struct bzs_call *call) {
     unsigned watching = atomic_load_explicit(&call->server->hub.watching, memory_order_relaxed);
     unsigned modes = atomic_load_explicit(&call->session->modes, memory_order_relaxed);
@@ -42,9 +42,10 @@ void bzs_modes_track_at_commit(const struct bzs_call *call);
 /** Runs a handler, shows the command to monitors, and records the keys that a tracking client reads. */
 void bzs_modes_handle(struct bzs_call *call, bzs_handler handler);
 
-/** Ends a command of the client, also a refused one, but none inside EXEC: CLIENT CACHING and CLIENT REPLY
- * SKIP take their course, and what was put out since this point of the stream is taken back if CLIENT REPLY
- * says so. */
+/**
+ * Applies CLIENT CACHING and CLIENT REPLY after a client's command, even a refused one. It is not called for
+ * the commands inside EXEC. If the reply is muted, the output from `output_begin` on is removed.
+ */
 void bzs_modes_conclude(struct bzs_call *call, uint64_t output_begin);
 
 #endif

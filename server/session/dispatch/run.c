@@ -22,7 +22,10 @@
 #include "session/shared/server.h"
 #include "session/shared/worker.h"
 
-/** A browser that was tricked into talking to this port sends one of these; Redis closes at once, too. */
+/**
+ * Returns true for the words that a browser sends if it is tricked into using this port. Redis also closes
+ * such a connection at once.
+ */
 static bool is_http(struct bzs_slice name) {
     return bzs_slice_is(name, "post") || bzs_slice_is(name, "host:");
 }
@@ -52,7 +55,7 @@ static void reply_unknown_subcommand(struct bzs_call *call, const struct bzs_com
                     call->argv[1].data, name);
 }
 
-/** Finds what to run; NULL if there is no such thing, which has been answered then. */
+/** Returns the command or subcommand of a call, or NULL after an error reply. */
 static const struct bzs_command *look_up(struct bzs_call *call) {
     const struct bzs_command *command = bzs_command_find(call->argv[0]);
     if (command == NULL) {
@@ -89,7 +92,7 @@ __attribute__((noinline)) static bool is_permitted(struct bzs_call *call) {
     return false;
 }
 
-/** Checks what has to be right before a command may run; false if the error has been answered. */
+/** Runs all checks before a command. Returns false if the command was refused or postponed. */
 static bool may_run(struct bzs_call *call) {
     call->command = look_up(call);
     if (call->command == NULL)
@@ -111,7 +114,7 @@ static bool may_run(struct bzs_call *call) {
     return !bzs_modes_matter(call) || bzs_modes_admit(call);
 }
 
-/** Runs the handler and accounts for it; see accounting.h for what is timed how. */
+/** Runs the handler and adds it to the statistics. accounting.h explains how commands are timed. */
 static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t output) {
     struct bzs_session *session = call->session;
     struct bzs_timing_batch *batch = &session->worker->account->batch;

@@ -18,8 +18,8 @@ void bzs_session_run(struct bzs_session *session, const struct bzs_slice *argv, 
 void bzs_session_resume(struct bzs_session *session);
 
 /**
- * Runs a command that was looked up and checked, and accounts for it: what was queued goes this way, too. The
- * arguments are needed for the call only.
+ * Runs a command that has already been looked up and checked, such as a queued one, and adds it to the
+ * statistics. The arguments need to be valid only during the call.
  */
 void bzs_command_execute(struct bzs_call *call);
 

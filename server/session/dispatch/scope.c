@@ -44,7 +44,7 @@ void bzs_scope_of_call(struct bzs_scope *scope, const struct bzs_call *call) {
     add(scope, call->command, call->argv, call->argc, call->session->keyspace);
 }
 
-/** The keyspace behind a SELECT; one that will be refused changes nothing. */
+/** Returns the keyspace that is selected after a queued SELECT. An invalid SELECT changes nothing. */
 static unsigned select_keyspace(const struct bzs_queued *queued, unsigned keyspace, int64_t databases) {
     int64_t number;
     bool is_valid =

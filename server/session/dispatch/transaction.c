@@ -19,7 +19,7 @@ void bzs_transaction_spoil(struct bzs_session *session) {
         session->multi->spoiled = true;
 }
 
-/** What waits for EXEC is bounded like other input: client-query-buffer-limit. */
+/** Drops a client whose transaction needs more memory than client-query-buffer-limit allows. */
 static void drop_if_too_large(struct bzs_session *session) {
     const struct bzs_server *server = session->worker->server;
     int64_t limit = atomic_load_explicit(&server->config->query_buffer_max, memory_order_relaxed);
@@ -57,8 +57,8 @@ bool bzs_transaction_queue(struct bzs_call *call) {
     }
     if ((call->command->traits & BZS_NOT_QUEUED) != 0)
         return false;
-    if (!multi->spoiled && !bzs_multi_add(multi, call->command, call->argv,
-                                          call->argc)) /* what EXEC will refuse need not be kept */
+    if (!multi->spoiled &&
+        !bzs_multi_add(multi, call->command, call->argv, call->argc)) /* A spoiled queue never runs. */
         bzs_reply_error(call->reply, "OOM the system has no memory left for this command");
     else
         bzs_reply_simple(call->reply, "QUEUED");
@@ -94,7 +94,7 @@ void bzs_transaction_reply_refused(struct bzs_call *call, blitzdb_status status)
     struct bzs_call told = *call;
     told.reply = &reason;
     bzs_reply_status(&told, status);
-    if (bzs_reply_pending(&reason) > 3) /* what stands between "-" and the end of the line */
+    if (bzs_reply_pending(&reason) > 3) /* The "-" and the line end are left out. */
         bzs_reply_error(call->reply, "%s%.*s", prefix, (int)(bzs_reply_pending(&reason) - 3),
                         reason.data + 1);
     call->reply->failed |= bzs_reply_stream_end(call->reply) == start;

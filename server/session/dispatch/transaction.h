@@ -22,11 +22,14 @@ static inline bool bzs_transaction_takes(struct bzs_call *call) {
     return call->session->multi != NULL && bzs_transaction_queue(call);
 }
 
-/** Answers why a command may not run, code and text of at most 511 bytes; the transaction of an EXEC ends. */
+/**
+ * Replies with an error of at most 511 bytes, including its code. If the command is EXEC, the transaction is
+ * discarded.
+ */
 void bzs_transaction_refuse(struct bzs_call *call, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/** Begins to watch a key, unless it does; false: memory ran out. */
+/** Watches a key, unless the session already does. Returns false if memory ran out. */
 bool bzs_transaction_watch(struct bzs_session *session, struct bzs_slice name);
 
 /** Replies with the reason why the section of an EXEC could not begin. */
