@@ -44,7 +44,7 @@ set(hot
     "^table/table(_grow)?[.]"
     "^text/(post|term)"
     "^types/(entry|type_hash)"
-    "^vector/(code_block|component|metric|probe|rotation)"
+    "^vector/(code_block|metric|probe|rotation)"
     "^write/direct"
     "^write/txn(_log)?[.]")
 # Every insertion or collection read runs these files. They are optimized for size, but with more inlining.
@@ -57,7 +57,8 @@ set(unwound
     "^json/(parser|node|db_json)"
     "^(order/(key_tree|orders)|geo/db_|sort/|dump/)"
     "^query/(db_query|index_scan|nearest|result|text_search)"
-    "_read[.]|reading|scan|deliver|db_list|tree_common|request|/call|hyperloglog|lock_posix")
+    "(db|index|table)_scan|db_hyperloglog|hyperloglog_format"
+    "_read[.]|reading|deliver|db_list|tree_common|request|/call|lock_posix")
 
 include(CheckCCompilerFlag)
 include(CheckLinkerFlag)
