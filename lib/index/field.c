@@ -52,7 +52,7 @@ struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *e
 bool bzd_field_each_value(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms,
                           bzd_field_value_fn fn, void *user) {
     if (field->json != NULL)
-        return bzd_json_field_each_value(field->json, entry, 0, fn, user) != BLITZDB_NO_MEMORY;
+        return bzd_json_field_each_value(field->json, entry, NULL, fn, user) != BLITZDB_NO_MEMORY;
     const struct bzd_slice bytes = bzd_field_bytes(field, entry, now_ms);
     if (bytes.data != NULL)
         fn(user, bytes);

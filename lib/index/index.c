@@ -228,20 +228,20 @@ static bool change_value(void *user, struct bzd_slice bytes) {
     return !change->changes->is_incomplete;
 }
 
-/** Values that are only appended leave the other pairs alone. After a removal all values are added again,
+/** Values that are only added leave the other pairs alone. After a removal all values are added again,
  * because one of them may have had the same pair. */
 static void update_json_field(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned number,
                               const uint8_t *before, const uint8_t *after, const uint8_t *address) {
     const struct bzd_field *field = &index->fields[number];
-    struct bzd_json_difference difference = {0, before != NULL, after != NULL};
+    struct bzd_json_difference difference = {.removes = before != NULL, .adds = after != NULL};
     blitzdb_status status = BLITZDB_OK;
     if (before == address)
         difference = bzd_json_field_compare(field->json, before, after);
     if (difference.removes)
-        status = bzd_json_field_each_value(field->json, before, difference.common, change_value,
+        status = bzd_json_field_each_value(field->json, before, &difference, change_value,
                                            &(struct value_change){index, changes, number, before, NULL});
     if (status != BLITZDB_NO_MEMORY && after != NULL && (difference.removes || difference.adds)) {
-        status = bzd_json_field_each_value(field->json, after, difference.removes ? 0 : difference.common,
+        status = bzd_json_field_each_value(field->json, after, difference.removes ? NULL : &difference,
                                            change_value,
                                            &(struct value_change){index, changes, number, address, after});
         if (status == BLITZDB_TOO_LARGE)

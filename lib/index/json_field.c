@@ -4,13 +4,26 @@
 #include "base/error.h"
 #include "vector/component.h"
 #include "json/format.h"
-#include "json/unchanged.h"
 
 void bzd_json_document_init(struct bzd_json_document *document, struct bzd_heap *heap, const uint8_t *entry) {
     struct bzd_entry parts;
     bzd_entry_decode_general(entry, &parts);
     bzd_value_of_entry(&document->value, (struct bzd_home){.heap = heap}, &parts);
     bzd_json_root(document->value.trees, &document->root);
+}
+
+/** Fills in the `scope` and the `rest` of a field whose path has been compiled. */
+static void split_path(struct bzd_json_field *field) {
+    struct bzd_json_term *terms = (void *)(uintptr_t)bzd_json_path_terms(&field->path);
+    uint32_t count = 0;
+    while (count < field->path.term_count && terms[count].kind <= BZD_JSON_TERM_INDEX)
+        count++;
+    field->scope.is_definite = true;
+    field->scope.allocated_terms = terms;
+    field->scope.term_count = count;
+    count += count < field->path.term_count;
+    field->rest.allocated_terms = terms + count;
+    field->rest.term_count = field->path.term_count - count;
 }
 
 static blitzdb_status compile_path(struct bzd_json_field *field, blitzdb_error *error) {
@@ -22,6 +35,8 @@ static blitzdb_status compile_path(struct bzd_json_field *field, blitzdb_error *
     if (status == BLITZDB_INVALID)
         return bzd_error_set(error, status, 0, "invalid JSON path '%.64s': %s at offset %zu", text,
                              problem.message, problem.offset);
+    if (status == BLITZDB_OK)
+        split_path(field);
     return status;
 }
 
@@ -55,14 +70,14 @@ struct value_walk {
     struct bzd_json_field *field;
     /** It returns CANCELED to stop. */
     blitzdb_status (*visit)(struct value_walk *walk, const struct bzd_json_node *value);
-    size_t count; /**< the number of values before the current one */
-    size_t skipped;
+    size_t count;                            /**< the number of values before the current one */
+    const struct bzd_json_difference *known; /**< what is left out, or NULL */
     struct bzd_buffer *buffer;
     bzd_field_value_fn fn;
     void *user;
 };
 
-static bool is_suitable(const struct bzd_json_field *field, const struct bzd_json_node *node) {
+bool bzd_json_field_is_suitable(const struct bzd_json_field *field, const struct bzd_json_node *node) {
     static const uint8_t suitable_kinds[BLITZDB_FIELD_VECTOR + 1] = {
         [BLITZDB_FIELD_WORD] = 1 << BLITZDB_JSON_STRING | 1 << BLITZDB_JSON_BOOLEAN,
         [BLITZDB_FIELD_NUMBER] =
@@ -85,15 +100,16 @@ bool bzd_json_field_has_wrong_type(const struct bzd_json_field *field, const uin
         if (!bzd_json_element(&value, 0, &value) || (is_vector && bzd_json_is_number(&value)))
             return false;
     }
-    return value.kind != BLITZDB_JSON_NULL && !is_suitable(field, &value);
+    return value.kind != BLITZDB_JSON_NULL && !bzd_json_field_is_suitable(field, &value);
 }
 
 static blitzdb_status visit_if_suitable(struct value_walk *walk, const struct bzd_json_node *node) {
-    if (!is_suitable(walk->field, node))
+    if (!bzd_json_field_is_suitable(walk->field, node))
         return BLITZDB_OK;
     if (walk->count > 0 && !atomic_load_explicit(&walk->field->has_several, memory_order_relaxed))
         atomic_store_explicit(&walk->field->has_several, true, memory_order_relaxed);
-    const blitzdb_status status = walk->count >= walk->skipped ? walk->visit(walk, node) : BLITZDB_OK;
+    const blitzdb_status status =
+        walk->known == NULL || walk->count >= walk->known->common ? walk->visit(walk, node) : BLITZDB_OK;
     walk->count += status == BLITZDB_OK;
     return status;
 }
@@ -110,7 +126,33 @@ static blitzdb_status visit_match(void *user, const struct bzd_json_match *match
     return status;
 }
 
+/** Visits the values of the elements between the common ends of the array that the field's scope matches. */
+static blitzdb_status walk_changed_elements(struct value_walk *walk,
+                                            const struct bzd_json_document *document) {
+    struct bzd_json_field *field = walk->field;
+    const struct bzd_json_common_ends ends = walk->known->ends;
+    struct bzd_json_children children;
+    struct bzd_json_node node;
+    blitzdb_status status = bzd_json_path_first(&field->scope, &document->root, &node);
+    if (status != BLITZDB_OK)
+        return status;
+    /* The elements that are left out may have values too. */
+    atomic_store_explicit(&field->has_several, true, memory_order_relaxed);
+    bzd_json_children_init(&children, &node, ends.head);
+    for (size_t left = bzd_json_length(&node) - ends.head - ends.tail;
+         left > 0 && status == BLITZDB_OK && bzd_json_next(&children, NULL, &node); left--)
+        status = field->path.is_definite ? visit_if_suitable(walk, &node)
+                                         : bzd_json_path_evaluate(&field->rest, &node, 0, visit_match, walk);
+    return status;
+}
+
+static bool has_common_ends(const struct bzd_json_difference *difference) {
+    return difference != NULL && (difference->ends.head | difference->ends.tail) != 0;
+}
+
 static blitzdb_status walk_values(struct value_walk *walk, const struct bzd_json_document *document) {
+    if (has_common_ends(walk->known))
+        return walk_changed_elements(walk, document);
     return bzd_json_path_evaluate(&walk->field->path, &document->root, 0, visit_match, walk);
 }
 
@@ -149,11 +191,12 @@ bool bzd_json_field_read(struct bzd_json_field *field, const uint8_t *entry, str
                        entry) != BLITZDB_NO_MEMORY;
 }
 
-blitzdb_status bzd_json_field_each_value(struct bzd_json_field *field, const uint8_t *entry, size_t skipped,
-                                         bzd_field_value_fn fn, void *user) {
+blitzdb_status bzd_json_field_each_value(struct bzd_json_field *field, const uint8_t *entry,
+                                         const struct bzd_json_difference *difference, bzd_field_value_fn fn,
+                                         void *user) {
     struct bzd_buffer scratch = {.env = field->env};
     const blitzdb_status status =
-        read_values(&(struct value_walk){field, pass_bytes, 0, skipped, &scratch, fn, user}, entry);
+        read_values(&(struct value_walk){field, pass_bytes, 0, difference, &scratch, fn, user}, entry);
     bzd_buffer_deinit(&scratch);
     return status;
 }
@@ -231,29 +274,30 @@ bool bzd_json_field_vector(struct bzd_json_field *field, const uint8_t *entry, v
 }
 
 /**
- * Returns true if the definite start of the path matches the same in both documents. Only names, indexes,
- * slices and wildcards may follow it. A filter can read the root, and a descent or a union can exceed a work
- * limit that depends on the whole document.
+ * Returns true if the scope of the field matches the same in both documents. Otherwise it may set the common
+ * ends of `difference`. Only names, indexes, slices and wildcards may follow the scope. A filter can read the
+ * root, and a descent or a union can exceed a work limit that depends on the whole document.
  */
-static bool has_same_scope(const struct bzd_json_field *field, const struct bzd_json_document documents[2]) {
+static bool has_same_scope(const struct bzd_json_field *field, const struct bzd_json_document documents[2],
+                           struct bzd_json_difference *difference) {
     const struct bzd_json_term *terms = bzd_json_path_terms(&field->path);
-    struct bzd_json_path scope = field->path;
+    struct bzd_json_common_ends ends = {0, 0};
     struct bzd_json_node nodes[2];
-    scope.is_definite = true;
-    scope.term_count = 0;
-    while (scope.term_count < field->path.term_count && terms[scope.term_count].kind <= BZD_JSON_TERM_INDEX)
-        scope.term_count++;
-    scope.step_count = scope.term_count;
-    for (uint32_t i = scope.term_count; i < field->path.term_count; i++)
+    for (uint32_t i = field->scope.term_count; i < field->path.term_count; i++)
         if (terms[i].kind > BZD_JSON_TERM_WILDCARD)
             return false;
-    const bool had = bzd_json_path_first(&scope, &documents[0].root, &nodes[0]) == BLITZDB_OK;
-    const bool has = bzd_json_path_first(&scope, &documents[1].root, &nodes[1]) == BLITZDB_OK;
+    const bool had = bzd_json_path_first(&field->scope, &documents[0].root, &nodes[0]) == BLITZDB_OK;
+    const bool has = bzd_json_path_first(&field->scope, &documents[1].root, &nodes[1]) == BLITZDB_OK;
     if (!had || !has)
         return had == has;
+    if (bzd_json_is_unchanged(&documents[0].root, &nodes[0], &nodes[1], field->env, &ends))
+        return true;
+    /* A slice depends on the positions of the elements, which a change between the ends may shift. */
+    if (field->path.is_definite || terms[field->scope.term_count].kind == BZD_JSON_TERM_WILDCARD)
+        difference->ends = ends;
     /* Before several further steps, it is cheaper to compare only the values that those steps find. */
-    return bzd_json_is_unchanged(&documents[0].root, &nodes[0], &nodes[1], field->env) ||
-           (scope.term_count + 1 >= field->path.term_count && bzd_json_equal(&nodes[0], &nodes[1]));
+    return !has_common_ends(difference) && field->rest.term_count == 0 &&
+           bzd_json_equal(&nodes[0], &nodes[1]);
 }
 
 static blitzdb_status collect_value(struct value_walk *walk, const struct bzd_json_node *value) {
@@ -269,17 +313,17 @@ static blitzdb_status compare_value(struct value_walk *walk, const struct bzd_js
 
 struct bzd_json_difference bzd_json_field_compare(struct bzd_json_field *field, const uint8_t *before,
                                                   const uint8_t *after) {
-    struct bzd_json_difference difference = {0, before != NULL, after != NULL};
+    struct bzd_json_difference difference = {.removes = before != NULL, .adds = after != NULL};
     struct bzd_json_document documents[2];
     if (before == NULL || after == NULL)
         return difference;
     bzd_json_document_init(&documents[0], field->heap, before);
     bzd_json_document_init(&documents[1], field->heap, after);
-    if (has_same_scope(field, documents))
+    if (has_same_scope(field, documents, &difference))
         return (struct bzd_json_difference){0};
     struct bzd_buffer old_values = {.env = field->env};
-    struct value_walk old_walk = {field, collect_value, .buffer = &old_values};
-    struct value_walk new_walk = {field, compare_value, .buffer = &old_values};
+    struct value_walk old_walk = {field, collect_value, .known = &difference, .buffer = &old_values};
+    struct value_walk new_walk = {field, compare_value, .known = &difference, .buffer = &old_values};
     if (field->declared->kind != BLITZDB_FIELD_VECTOR &&
         walk_values(&old_walk, &documents[0]) == BLITZDB_OK) {
         difference.adds = walk_values(&new_walk, &documents[1]) != BLITZDB_OK;

@@ -15,9 +15,13 @@
 
 #include "types/value.h"
 #include "json/path_match.h"
+#include "json/unchanged.h"
 
 struct bzd_json_field {
     struct bzd_json_path path;
+    /* These two parts of `path` borrow its terms. */
+    struct bzd_json_path scope; /**< the single names and indexes with which it begins */
+    struct bzd_json_path rest;  /**< the steps after the step that follows `scope` */
     const blitzdb_field *declared;
     struct bzd_heap *heap;
     const blitzdb_env *env;
@@ -36,6 +40,16 @@ struct bzd_json_document {
     struct bzd_json_node root;
 };
 
+/** How the values of a field differ between two documents. */
+struct bzd_json_difference {
+    /** If the field's `scope` matches an array, the values of these elements are the same, and are left out.
+     */
+    struct bzd_json_common_ends ends;
+    size_t common; /**< the number of other values at the start that are known to be the same */
+    bool removes;  /**< the old document may have values after those */
+    bool adds;     /**< the new document may have values after those */
+};
+
 void bzd_json_document_init(struct bzd_json_document *document, struct bzd_heap *heap, const uint8_t *entry);
 
 /** Compiles the source of a field, which is borrowed. It can return INVALID or NO_MEMORY. */
@@ -44,13 +58,17 @@ blitzdb_status bzd_json_field_create(const blitzdb_field *declared, struct bzd_h
                                      blitzdb_error *error);
 void bzd_json_field_destroy(struct bzd_json_field *field);
 
-/** Passes the values after the first `skipped` to `fn`. It can return NO_MEMORY, CANCELED if `fn` stops it,
- * or TOO_LARGE if the path reaches its work limit before the last value. */
-blitzdb_status bzd_json_field_each_value(struct bzd_json_field *field, const uint8_t *entry, size_t skipped,
-                                         bzd_field_value_fn fn, void *user);
-/** Works like bzd_json_field_each_value(). A string that is stored in pieces is joined in `scratch`, and
- * every other string is valid as long as the entry. It returns false if memory has run out, or if `scratch`
- * is NULL and there is such a string. */
+/**
+ * Passes the values to `fn`, except those that `difference`, which may be NULL, knows to be the same. It can
+ * return NO_MEMORY, CANCELED if `fn` stops it, or TOO_LARGE if the path reaches its work limit before the
+ * last value.
+ */
+blitzdb_status bzd_json_field_each_value(struct bzd_json_field *field, const uint8_t *entry,
+                                         const struct bzd_json_difference *difference, bzd_field_value_fn fn,
+                                         void *user);
+/** Works like bzd_json_field_each_value() for all values. A string that is stored in pieces is joined in
+ * `scratch`, and every other string is valid as long as the entry. It returns false if memory has run out, or
+ * if `scratch` is NULL and there is such a string. */
 bool bzd_json_field_read(struct bzd_json_field *field, const uint8_t *entry, struct bzd_buffer *scratch,
                          bzd_field_value_fn fn, void *user);
 
@@ -62,19 +80,16 @@ bool bzd_json_field_each_vector(struct bzd_json_field *field, const uint8_t *ent
  * none. */
 bool bzd_json_field_vector(struct bzd_json_field *field, const uint8_t *entry, void *vector_out);
 
+/** Returns true if a JSON value is of a kind that counts as a value of the field. */
+bool bzd_json_field_is_suitable(const struct bzd_json_field *field, const struct bzd_json_node *node);
+
 /**
  * Returns true if the first value of a definite path is neither null nor of a suitable kind. Other paths and
  * values are not checked, because that would make each write read all of them.
  */
 bool bzd_json_field_has_wrong_type(const struct bzd_json_field *field, const uint8_t *entry);
 
-/** How the values of a field differ between two documents. */
-struct bzd_json_difference {
-    size_t common; /**< the number of values at the start that are known to be the same */
-    bool removes;  /**< the old document may have values after those */
-    bool adds;     /**< the new document may have values after those */
-};
-
+/** Compares the values of two documents, either of which may be NULL. */
 struct bzd_json_difference bzd_json_field_compare(struct bzd_json_field *field, const uint8_t *before,
                                                   const uint8_t *after);
 

@@ -11,6 +11,7 @@ enum { COUNT = 4000, LONG_SIZE = 5000 };
 /** The large members of the document. */
 static const char *const names[] = {"array", "object", "string", "nested"};
 static char text[1 << 18];
+static struct bzd_json_common_ends ends[4]; /**< unchanged_after() sets these for each member. */
 
 static void set(const char *path, const char *json) {
     OK(blitzdb_json_set(db, "doc", 3, path, json, strlen(json), NULL));
@@ -62,7 +63,8 @@ static const char *unchanged_after(const char *path, const char *json) {
         for (size_t version = 0; version < 2; version++)
             cr_assert(bzd_json_member(&roots[version], bzd_slice_of(names[i], strlen(names[i])),
                                       &members[version]));
-        if (bzd_json_is_unchanged(&roots[0], &members[0], &members[1], blitzdb_env_default())) {
+        ends[i] = (struct bzd_json_common_ends){0, 0};
+        if (bzd_json_is_unchanged(&roots[0], &members[0], &members[1], blitzdb_env_default(), &ends[i])) {
             cr_assert(bzd_json_equal(&members[0], &members[1]), "%s after an edit of %s", names[i], path);
             *end++ = names[i][0];
         }
@@ -80,6 +82,23 @@ Test(json_unchanged, recognizes_the_values_beside_an_edit) {
     cr_assert_str_eq(unchanged_after("$.array[-1]", NULL), "osn");
     cr_assert_str_eq(unchanged_after("$.object.added", "1"), "asn");
     cr_assert_str_eq(unchanged_after("$.nested.object.k7", NULL), "aos");
+}
+
+static void expect_ends(const char *path, const char *json, size_t head, size_t tail) {
+    (void)unchanged_after(path, json);
+    cr_assert(ends[0].head == head && ends[0].tail == tail, "%zu, %zu after %s", ends[0].head, ends[0].tail,
+              path);
+    for (size_t i = 1; i < 4; i++)
+        cr_assert(ends[i].head == 0 && ends[i].tail == 0);
+}
+
+Test(json_unchanged, finds_the_common_ends_of_an_array) {
+    expect_ends("$.array[2000]", "true", 2000, COUNT - 2001);
+    expect_ends("$.array[5,3500]", "true", 5, COUNT - 3501);
+    expect_ends("$.array[0]", NULL, 0, COUNT - 1);
+    expect_ends("$.array[-1]", NULL, COUNT - 2, 0);
+    expect_ends("$.array[2999].k9", "2", 0, 0); /* This element has a run of its own. */
+    expect_ends("$.nested.array[7]", "2", 0, 0);
 }
 
 Test(json_unchanged, notices_a_change_in_a_run_below_the_value) {
