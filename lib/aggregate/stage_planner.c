@@ -109,11 +109,18 @@ static struct bzd_property *read_json(struct planning *planning, const char *pat
     return property;
 }
 
+/**
+ * Returns true if the column of a JSON field is useless in an expression, because it holds the text of an
+ * array of all matches, or because it may hold a text although the field is a number.
+ */
+static bool needs_first_value(const struct planning *planning, const struct bzd_property *property) {
+    return (planning->execution->query.flags & BLITZDB_QUERY_ALL_MATCHES) != 0 ||
+           (property->field != NULL && property->field->is.kind == BLITZDB_FIELD_NUMBER);
+}
+
 /** Returns the slot of the property that the current step reads, and loads it if necessary. `origin` says how
  * the step reads a JSON field. */
 static uint8_t resolve(struct planning *planning, const char *name, enum bzd_provenance origin) {
-    if (origin == BZD_FROM_COLUMN && (planning->execution->query.flags & BLITZDB_QUERY_ALL_MATCHES) != 0)
-        origin = BZD_FROM_JSON_FIRST; /* The column would hold all matches as the text of an array. */
     const bool is_json = planning->type == BLITZDB_TYPE_JSON;
     struct bzd_property *property = find_property(planning, name);
     if (property == NULL && planning->schema == planning->keys &&
@@ -122,8 +129,12 @@ static uint8_t resolve(struct planning *planning, const char *name, enum bzd_pro
          bzd_column_find_distance(planning->execution, name) != NULL))
         property = load(planning, name, name);
     if (property != NULL && is_json && property->origin == BZD_FROM_COLUMN &&
-        property->column.kind == BLITZDB_COLUMN_FIELD && origin != BZD_FROM_COLUMN)
-        property = read_json(planning, property->column.field, origin);
+        property->column.kind == BLITZDB_COLUMN_FIELD) {
+        if (origin == BZD_FROM_COLUMN && needs_first_value(planning, property))
+            origin = BZD_FROM_JSON_FIRST;
+        if (origin != BZD_FROM_COLUMN)
+            property = read_json(planning, property->column.field, origin);
+    }
     if (property == NULL) {
         refuse(planning, name, "not loaded nor in schema");
         return 0;

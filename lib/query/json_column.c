@@ -119,16 +119,27 @@ static blitzdb_status show_all(const struct bzd_field *field, const struct bzd_j
     return status;
 }
 
-/** Returns CANCELED once it has found a value. It skips null, as an index does. */
+struct value_search {
+    const struct bzd_json_field *field;
+    struct bzd_json_node value;
+};
+
+/** As in the index, null is never a value, and a declared field has only values of its own kind. */
+static bool is_value(const struct value_search *search) {
+    return search->field->takes_any_kind ? search->value.kind != BLITZDB_JSON_NULL
+                                         : bzd_json_field_is_suitable(search->field, &search->value);
+}
+
+/** Returns CANCELED once it has found a value. */
 static blitzdb_status find_value(void *user, const struct bzd_json_match *match) {
-    struct bzd_json_node *value = user;
+    struct value_search *search = user;
     struct bzd_json_children children;
-    *value = match->value;
-    if (value->kind != BLITZDB_JSON_ARRAY)
-        return value->kind != BLITZDB_JSON_NULL ? BLITZDB_CANCELED : BLITZDB_OK;
+    search->value = match->value;
+    if (match->value.kind != BLITZDB_JSON_ARRAY)
+        return is_value(search) ? BLITZDB_CANCELED : BLITZDB_OK;
     bzd_json_children_init(&children, &match->value, 0);
-    while (bzd_json_next(&children, NULL, value))
-        if (value->kind != BLITZDB_JSON_NULL)
+    while (bzd_json_next(&children, NULL, &search->value))
+        if (is_value(search))
             return BLITZDB_CANCELED;
     return BLITZDB_OK;
 }
@@ -136,15 +147,15 @@ static blitzdb_status find_value(void *user, const struct bzd_json_match *match)
 void bzd_json_column_first(struct bzd_execution *execution, const struct bzd_field *field,
                            const uint8_t *entry, struct bzd_buffer *text, blitzdb_datum *datum_out) {
     struct bzd_json_document document;
-    struct bzd_json_node value;
+    struct value_search search = {.field = field->json};
     *datum_out = blitzdb_datum_none();
     if (!bzd_json_column_charge(execution, field, entry))
         return;
     bzd_json_document_init(&document, field->heap, entry);
     const blitzdb_status status =
-        bzd_json_path_evaluate(&field->json->path, &document.root, 0, find_value, &value);
+        bzd_json_path_evaluate(&field->json->path, &document.root, 0, find_value, &search);
     if (status == BLITZDB_CANCELED)
-        bzd_json_column_show_node(execution, &value, text, datum_out);
+        bzd_json_column_show_node(execution, &search.value, text, datum_out);
     else
         check_read(execution, field, status);
 }

@@ -31,8 +31,8 @@ void bzd_json_column_value(struct bzd_execution *execution, const struct bzd_fie
                            const uint8_t *entry, struct bzd_buffer *text, blitzdb_datum *datum_out);
 
 /**
- * Works like bzd_json_column_value(), but reads the first value of any kind, even if the path is not a
- * declared field.
+ * Works like bzd_json_column_value(), but presents the value as bzd_json_column_show_node() does. If the path
+ * is not a declared field, it reads the first value of any kind.
  */
 void bzd_json_column_first(struct bzd_execution *execution, const struct bzd_field *field,
                            const uint8_t *entry, struct bzd_buffer *text, blitzdb_datum *datum_out);

@@ -278,6 +278,21 @@ Test(aggregate, documents) {
           ":tag=0 SUM=0.5 :tag=a SUM=15 :tag=b SUM=15.5 ");
 }
 
+/* The steps of a pipeline see the same value of a declared number as a sort in the query does. */
+Test(aggregate, a_number_field_of_a_document_has_only_numbers) {
+    static const blitzdb_field field = {.name = "n", .source = "$.n", .kind = BLITZDB_FIELD_NUMBER};
+    const blitzdb_index index = {sizeof index, "docs", BLITZDB_TYPE_JSON, .fields = &field, .field_count = 1};
+    const char *const texts[] = {"{\"n\":5}", "{\"n\":50}", "{\"n\":\"n/a\"}", "{\"n\":[1]}"};
+    cr_assert_eq(blitzdb_index_create(db, &index, NULL), BLITZDB_OK);
+    for (size_t i = 0; i < 4; i++)
+        cr_assert_eq(blitzdb_json_set(db, &"wxyz"[i], 1, "$", texts[i], strlen(texts[i]), NULL), BLITZDB_OK);
+    query.index = "docs";
+    check(RUN(SORT({"n", .order = -1}), LIMIT(0, 1)), "x:n=50 ");
+    check(RUN(FILTER("1"), SORT({"n", .order = -1}), LIMIT(0, 1)), "x:n=50 ");
+    check(RUN(FILTER("@n > 10")), "x:n=50 ");
+    check(RUN(FILTER("@n == 1")), "z:n=[1] ");
+}
+
 /* The filter of a declared path needs memory to compare a long string. Without it, the pipeline fails. */
 Test(aggregate, allocation_failures_in_a_path) {
     static const blitzdb_field tag = {
