@@ -477,10 +477,11 @@ blitzdb_status bzd_editing_move(struct bzd_editing *from, struct bzd_editing *to
     const bool puts = !creates && !move->target.is_there;
     if ((creates || !takes) && txn->core->unique_indexes_made > 0)
         return BLITZDB_CONDITION_FAILED;
-    /* To roll back the removal from a set, its page may have to be copied. */
+    /* A removal from a compact set can be rolled back only from a copy, which keeps the order of the members.
+     */
     if (puts && takes &&
         (bzd_place_is_shared(move->source.places) ||
-         (move->take.kind == BZD_EDIT_REMOVE && bzd_is_optimistic(txn->db))))
+         (bzd_is_optimistic(txn->db) && bzd_page_is_compact(move->source.places->page))))
         return BLITZDB_CONDITION_FAILED;
     if (txn->core->logging &&
         (log_edits(from, &move->take) != BLITZDB_OK || (puts && log_edits(to, &move->put) != BLITZDB_OK)))

@@ -106,6 +106,41 @@ Test(moves, a_move_is_whole_or_gone) {
             check_move(&moves[i], fault / 2, fault % 2 == 1);
 }
 
+/* A large set has no order to restore, so an optimistic transaction records reverse edits for it. */
+Test(moves, an_optimistic_move_between_large_sets_copies_no_page) {
+    enum { MEMBERS = 3000, MOVES = 50, BLOCKS = 1000 };
+    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    blitzdb_section *section;
+    blitzdb *inside;
+    char name[16];
+    fill("a", SET, 0, MEMBERS, 0);
+    fill("b", SET, MEMBERS, 2 * MEMBERS, 0);
+    OK(blitzdb_section_begin_optimistic(db, &options, &section));
+    OK(blitzdb_section_add_keys(section, (blitzdb_key[]){{T("a"), 0}, {T("b"), 0}}, 2));
+    OK(blitzdb_section_handle(section, 0, &inside));
+
+    blocks_until_failure = BLOCKS;
+    for (unsigned i = 0; i < MOVES; i++)
+        OK(blitzdb_set_move(inside, T("a"), T("b"), name, (size_t)sprintf(name, "%08u", i), NULL));
+    cr_assert_lt(BLOCKS - blocks_until_failure, 2 * MOVES);
+
+    uint64_t moved = MOVES;
+    for (unsigned i = MOVES; i < MEMBERS / 2; i++) {
+        blocks_until_failure = i % 3;
+        mem_env_fail(disk,
+                     &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = 1 + i % 4, .error = ENOMEM});
+        moved += blitzdb_set_move(inside, T("a"), T("b"), name, (size_t)sprintf(name, "%08u", i), NULL) ==
+                 BLITZDB_OK;
+        blocks_until_failure = 0;
+        mem_env_disarm(disk);
+        cr_assert(length(inside, "a") == MEMBERS - moved && length(inside, "b") == MEMBERS + moved);
+    }
+    OK(blitzdb_section_rollback(section));
+    cr_assert(length(db, "a") == MEMBERS && length(db, "b") == MEMBERS);
+    for (unsigned i = 0; i < MEMBERS; i++)
+        OK(blitzdb_set_remove(db, T("a"), name, (size_t)sprintf(name, "%08u", i)));
+}
+
 /* The inserts split pages and the cuts drop them. */
 Test(moves, a_long_list_rotates_both_ways) {
     fill("a", LIST, 0, 300, 0);
