@@ -223,8 +223,10 @@ static const struct source *copy_largest(struct combining *job) {
     }
     const uint64_t count = bzd_value_count(largest->value);
     if (job->options.target == NULL || has_scores(job->result) || 2 * count < total ||
-        count <= job->members.heap->set_limit.length_max || bzd_tree_is_compact(largest->value->trees))
+        count <= job->members.heap->set_limit.length_max || bzd_tree_is_compact(largest->value->trees)) {
+        job->members.expected_count = count;
         return NULL;
+    }
     job->result->trees->root = largest->value->trees->root;
     bzd_value_retain(job->result);
     return largest;
@@ -247,6 +249,7 @@ static int gather(struct combining *job) {
     if (job->options.kind != BLITZDB_UNION) {
         while (answer == 0 && belongs_in_table(job, job->last_in_table + 1)) {
             job->skipped = ++job->last_in_table;
+            job->table.expected_count = bzd_value_count(job->sources[1].value);
             answer = show_all(job->sources[job->skipped].value, put_in_table, job);
         }
         return answer == 0 ? sift_all(job) : answer;

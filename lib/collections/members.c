@@ -27,13 +27,15 @@ static uint64_t *find_slot(const struct bzd_members *members, struct bzd_slice n
     }
 }
 
-/** Doubles the capacity. The elements and the slots share one allocation. */
+/** Doubles the capacity at least once. The elements and the slots share one allocation. */
 static blitzdb_status grow(struct bzd_members *members, bool has_table) {
     enum { CAPACITY_MIN = 16 };
     const struct bzd_members old = *members;
-    const size_t capacity = old.capacity > 0 ? 2 * old.capacity : CAPACITY_MIN;
+    size_t capacity = CAPACITY_MIN;
+    while (capacity <= old.capacity || capacity < old.expected_count)
+        capacity *= 2;
     const size_t table_size = has_table ? 2 * capacity * sizeof *old.slots : 0;
-    if (old.capacity > INT32_MAX)
+    if (capacity > UINT32_MAX)
         return BLITZDB_TOO_LARGE;
     blitzdb_element *elements = bzd_alloc(old.heap->arenas->env, capacity * sizeof *elements + table_size);
     if (elements == NULL)

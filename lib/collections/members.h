@@ -18,6 +18,8 @@ struct bzd_members {
     const struct bzd_heap *heap;
     blitzdb_element *elements;
     size_t count, capacity;
+    /** The caller may set this to a count that the array will reach, so that it gets there in one step. */
+    size_t expected_count;
     /** Twice `capacity` slots. A slot has a hash in its upper half and an index plus 1 in its lower half. */
     uint64_t *slots;
     struct bzd_number_block *numbers;
