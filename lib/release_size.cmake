@@ -4,7 +4,7 @@
 
 # Look-ups and pages: only these are worth what -O3 adds.
 set(fastest "^api/db_(string[.]|read_many)|^pages/p|^base/hash")
-set(writing "^json/parser|^json/node|^write/txn|^write/direct|^store/shard|^store/read_view[.]|^collections/editing|request|db_collection_write|^types/value|^api/db_write|^types/type_hash")
+set(writing "^json/parser|^json/node|^json/walk|^write/txn|^write/direct|^store/shard|^store/read_view[.]|^collections/editing|request|db_collection_write|^types/value|^api/db_write|^types/type_hash")
 set(rare
     "^aggregate/stage_planner|^aggregate/json_values"
     "check"
@@ -54,7 +54,7 @@ set(unwound
     "^aggregate/db_"
     "^api/db_(combine|index|order|pop|query_del|search|aliases|read|stream_cursors|string)"
     "^index/alias"
-    "^json/(parser|node|db_json)"
+    "^json/(parser|walk|db_json)"
     "^(order/(key_tree|orders)|geo/db_|sort/|dump/)"
     "^query/(db_query|index_scan|nearest|result|text_search)"
     "(db|index|table)_scan|db_hyperloglog|hyperloglog_format"

@@ -1,5 +1,7 @@
 #include "json/editor.h"
 
+#include "json/walk.h"
+
 void bzd_json_editor_begin(struct bzd_json_editor *editor, struct bzd_editing *editing,
                            const blitzdb_env *env) {
     editor->editing = editing;

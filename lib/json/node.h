@@ -81,15 +81,6 @@ struct bzd_slice bzd_json_piece(const struct bzd_json_node *string, size_t offse
  */
 size_t bzd_json_next_numbers(struct bzd_json_children *children, double numbers_out[], size_t count);
 
-/** Receives a value of a walk. `name` has NULL data unless the value is a member. */
-typedef blitzdb_status (*bzd_json_visit_fn)(void *user, struct bzd_slice name,
-                                            const struct bzd_json_node *node);
-/**
- * Visits a value and everything in it, in the order of its text, until `visit` returns a status other than
- * OK. It may return DAMAGED_VALUE.
- */
-blitzdb_status bzd_json_walk(const struct bzd_json_node *node, bzd_json_visit_fn visit, void *user);
-
 /**
  * Returns true if two values are equal. The order of members does not matter, and 1 differs from 1.0. The
  * time depends on the size of `a`, however large `b` is.
