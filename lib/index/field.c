@@ -59,12 +59,12 @@ bool bzd_field_each_value(const struct bzd_field *field, const uint8_t *entry, i
     return true;
 }
 
-bool bzd_field_is_unchanged(const struct bzd_field *field, const uint8_t *before, const uint8_t *after) {
-    if (field->json != NULL) {
-        const struct bzd_json_difference difference = bzd_json_field_compare(field->json, before, after);
-        return !difference.removes && !difference.adds;
-    }
-    return bzd_field_is_same(bzd_field_stored(field, before), bzd_field_stored(field, after));
+struct bzd_json_difference bzd_field_compare(const struct bzd_field *field, const uint8_t *before,
+                                             const uint8_t *after) {
+    if (field->json != NULL)
+        return bzd_json_field_compare(field->json, before, after);
+    const bool differs = !bzd_field_is_same(bzd_field_stored(field, before), bzd_field_stored(field, after));
+    return (struct bzd_json_difference){.removes = differs, .adds = differs};
 }
 
 const void *bzd_field_vector(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms,

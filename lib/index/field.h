@@ -126,8 +126,9 @@ static inline bool bzd_field_is_same(struct bzd_slice a, struct bzd_slice b) {
     return a.data != NULL && b.data != NULL ? bzd_slice_equal(a, b) : a.data == b.data;
 }
 
-/** Returns true if a field is known to be the same in two entries, which may be NULL. */
-bool bzd_field_is_unchanged(const struct bzd_field *field, const uint8_t *before, const uint8_t *after);
+/** Compares a field in two entries, which may be NULL. Outside JSON, any change both removes and adds. */
+struct bzd_json_difference bzd_field_compare(const struct bzd_field *field, const uint8_t *before,
+                                             const uint8_t *after);
 
 /** Implements bzd_field_bytes() for a field that is a member of a struct. */
 static inline struct bzd_slice bzd_field_member(const struct bzd_field *field, const uint8_t *entry) {

@@ -61,6 +61,14 @@ static bool change_posting(struct bzd_text_index *text, struct bzd_slice word, u
                                               : outcome != BZD_POSTING_NO_MEMORY;
 }
 
+/** The fields that differ between the versions of a document. */
+struct changed_fields {
+    uint64_t numbers; /**< a bit for each field */
+    /** All of them are JSON fields that have kept their values and gained more, so only those are counted. */
+    bool only_grow;
+    struct bzd_json_difference differences[BLITZDB_INDEX_FIELDS_MAX]; /**< valid if `only_grow` is set */
+};
+
 /** The state of counting the words of some fields in both versions of a document. */
 struct counting {
     struct bzd_term_counts *counts;
@@ -87,23 +95,24 @@ static bool count_words(void *user, struct bzd_slice value) {
     return !counting->has_failed;
 }
 
-/** Counts the words of the fields that have a bit in `numbers`. Returns false if there is no memory. */
-static bool count_fields(struct counting *counting, const struct bzd_field *fields, uint64_t numbers,
-                         const uint8_t *const versions[2]) {
-    for (; numbers != 0; numbers &= numbers - 1) {
-        counting->number = (unsigned)__builtin_ctzll(numbers);
-        counting->field = &fields[counting->number].is;
-        for (counting->version = 0; counting->version < 2; counting->version++) {
+/** Counts the words of the changed fields. Returns false if there is no memory. */
+static bool count_fields(struct counting *counting, const struct bzd_field *fields,
+                         const struct changed_fields *changed, const uint8_t *const versions[2]) {
+    for (uint64_t numbers = changed->numbers; numbers != 0; numbers &= numbers - 1) {
+        const struct bzd_field *field = &fields[counting->number = (unsigned)__builtin_ctzll(numbers)];
+        counting->field = &field->is;
+        for (counting->version = changed->only_grow; counting->version < 2; counting->version++) {
             const uint8_t *entry = versions[counting->version];
-            if (entry != NULL &&
-                (!bzd_field_each_value(&fields[counting->number], entry, 0, count_words, counting) ||
-                 counting->has_failed))
+            if (entry == NULL)
+                continue;
+            const bool is_read =
+                changed->only_grow
+                    ? bzd_json_field_each_value(field->json, entry, &changed->differences[counting->number],
+                                                count_words, counting) != BLITZDB_NO_MEMORY
+                    : bzd_field_each_value(field, entry, 0, count_words, counting);
+            if (!is_read || counting->has_failed)
                 return false;
         }
-    }
-    for (size_t i = 0; i < 2 * bzd_term_counts_size(counting->counts); i++) {
-        const unsigned frequency = bzd_term_counts_at(counting->counts, i / 2)->frequencies[i % 2];
-        counting->tops[i % 2] = frequency > counting->tops[i % 2] ? frequency : counting->tops[i % 2];
     }
     return true;
 }
@@ -148,20 +157,56 @@ static bool update_term(struct bzd_text_index *text, struct bzd_term_count *term
             change_posting(text, word, other, false));
 }
 
-/** Updates the postings of the fields that have a bit in `changed`. If those are not all fields, `stats` has
- * the old statistics, and otherwise zeros. It receives the new statistics. */
-static bool update_postings(struct bzd_text_index *text, const struct bzd_field *fields, uint64_t changed,
-                            const struct bzd_document_change *change, struct bzd_document_stats *stats) {
-    const bool counts_all = changed == text->state.fields;
+/** Completes a term that was counted only in the added values, with the frequency that the index has. */
+static void add_old_frequency(const struct bzd_text_index *text, struct bzd_term_count *term,
+                              uint32_t document) {
+    const struct bzd_slice word = bzd_term_counts_word(&text->counts, term);
+    const uint64_t first = (uint64_t)document << BZD_POSTING_DOCUMENT_SHIFT | (unsigned)term->field
+                                                                                  << BZD_POSTING_FIELD_SHIFT;
+    struct bzd_posting_run run;
+    if (!bzd_postings_seek(text->state.postings, word, first, &run) ||
+        ((run.upper | *run.at) ^ first) >> BZD_POSTING_FIELD_SHIFT != 0 || !bzd_slice_equal(run.word, word))
+        return;
+    term->frequencies[0] = *run.at & BZD_FREQUENCY_MAX;
+    const unsigned sum = (unsigned)term->frequencies[0] + term->frequencies[1];
+    term->frequencies[1] = sum < BZD_FREQUENCY_MAX ? (uint8_t)sum : BZD_FREQUENCY_MAX;
+}
+
+/** Finds the highest frequency of each version, after completing the terms if the fields have only grown. */
+static void sum_up(struct counting *counting, const struct bzd_text_index *text, uint32_t document,
+                   bool only_grow) {
+    for (size_t i = 0; i < bzd_term_counts_size(counting->counts); i++) {
+        struct bzd_term_count *term = bzd_term_counts_at(counting->counts, i);
+        if (only_grow)
+            add_old_frequency(text, term, document);
+        for (unsigned version = 0; version < 2; version++)
+            if (term->frequencies[version] > counting->tops[version])
+                counting->tops[version] = term->frequencies[version];
+    }
+}
+
+static bool counts_everything(const struct bzd_text_index *text, const struct changed_fields *changed) {
+    return changed->numbers == text->state.fields && !changed->only_grow;
+}
+
+/** Updates the postings of the changed fields. `stats` has zeros if everything is counted, and otherwise the
+ * old statistics. It receives the new statistics. */
+static bool update_postings(struct bzd_text_index *text, const struct bzd_field *fields,
+                            struct changed_fields *changed, const struct bzd_document_change *change,
+                            struct bzd_document_stats *stats) {
+    const bool counts_all = counts_everything(text, changed);
     struct counting counting = {.counts = &text->counts};
     if (!count_fields(&counting, fields, changed, change->versions))
         return false;
+    sum_up(&counting, text, change->number, changed->only_grow);
     /* In these two cases the new statistics do not follow from the old ones, so every field is read. */
     if (!counts_all && (stats->length == BZD_DOCUMENT_LENGTH_MAX ||
                         (counting.tops[0] == stats->top_frequency && counting.tops[1] < counting.tops[0]))) {
         bzd_term_counts_clear(&text->counts, false);
         *stats = (struct bzd_document_stats){0};
-        return update_postings(text, fields, text->state.fields, change, stats);
+        changed->numbers = text->state.fields;
+        changed->only_grow = false;
+        return update_postings(text, fields, changed, change, stats);
     }
     const uint64_t length = counting.lengths[1] + (counts_all ? 0 : stats->length - counting.lengths[0]);
     stats->length =
@@ -174,22 +219,29 @@ static bool update_postings(struct bzd_text_index *text, const struct bzd_field 
     return true;
 }
 
-/** Returns those of the fields in `numbers` that may differ between the versions, a bit each. */
-static uint64_t find_changed(uint64_t numbers, const struct bzd_field *fields,
-                             const uint8_t *const versions[2]) {
-    for (uint64_t left = numbers; left != 0 && versions[0] != NULL && versions[1] != NULL; left &= left - 1)
-        if (bzd_field_is_unchanged(&fields[__builtin_ctzll(left)], versions[0], versions[1]))
-            numbers ^= (uint64_t)1 << __builtin_ctzll(left);
-    return numbers;
+/** Removes the fields that are the same in both versions from `changed`, and compares the others. */
+static void find_changed(struct changed_fields *changed, const struct bzd_field *fields,
+                         const uint8_t *const versions[2]) {
+    changed->only_grow = versions[0] != NULL && versions[1] != NULL;
+    for (uint64_t left = changed->only_grow ? changed->numbers : 0; left != 0; left &= left - 1) {
+        const unsigned number = (unsigned)__builtin_ctzll(left);
+        const struct bzd_json_difference *difference = &changed->differences[number];
+        changed->differences[number] = bzd_field_compare(&fields[number], versions[0], versions[1]);
+        changed->only_grow &= !difference->removes;
+        if (!difference->removes && !difference->adds)
+            changed->numbers ^= (uint64_t)1 << number;
+    }
 }
 
 bool bzd_text_index_update(struct bzd_text_index *text, const struct bzd_field *fields,
                            const struct bzd_document_change *change) {
-    const uint64_t changed = find_changed(text->state.fields, fields, change->versions);
+    struct changed_fields changed; /* It is not zeroed, because it is large. */
+    changed.numbers = text->state.fields;
+    find_changed(&changed, fields, change->versions);
     struct bzd_document_stats stats = {0};
-    if (changed != text->state.fields)
+    if (!counts_everything(text, &changed))
         stats = bzd_documents_stats(&text->state.documents, change->number);
-    const bool is_done = changed == 0 || update_postings(text, fields, changed, change, &stats);
+    const bool is_done = changed.numbers == 0 || update_postings(text, fields, &changed, change, &stats);
     bzd_term_counts_clear(&text->counts, false);
     stats.may_expire = change->may_expire;
     return is_done &&

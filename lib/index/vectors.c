@@ -49,9 +49,11 @@ static bool add_entry(const struct bzd_vectors *vectors, const void *vector, con
 static bool update(struct bzd_vectors *vectors, const uint8_t *before, const uint8_t *after,
                    const uint8_t *address) {
     /* Comparing two documents is cheaper than converting their arrays. */
-    if (vectors->field->json != NULL && before == address &&
-        bzd_field_is_unchanged(vectors->field, before, after))
-        return true;
+    if (vectors->field->json != NULL && before == address) {
+        const struct bzd_json_difference difference = bzd_field_compare(vectors->field, before, after);
+        if (!difference.removes && !difference.adds)
+            return true;
+    }
     const void *was = read_vector(vectors, before, 0), *is = read_vector(vectors, after, 1);
     if (was == NULL && is == NULL)
         return true;

@@ -124,7 +124,7 @@ Test(json_arrays, the_index_follows_edits_anywhere) {
 }
 
 Test(json_arrays, an_insertion_reads_only_the_new_element) {
-    declare(2);
+    declare(3);
     read_count = 0;
 
     insert(COUNT, VALUES + 1, false);
@@ -136,6 +136,7 @@ Test(json_arrays, an_insertion_reads_only_the_new_element) {
         cr_assert_str_eq(keys_where(between("member", number, number)), "a");
         cr_assert_str_eq(keys_where(between("element", number, number)), "a");
     }
+    cr_assert_str_eq(keys_with("text", "w3002"), "a");
 }
 
 Test(json_arrays, a_change_beside_the_indexed_members_reads_only_its_element) {
@@ -145,6 +146,52 @@ Test(json_arrays, a_change_beside_the_indexed_members_reads_only_its_element) {
     set("$.items[%d].other", COUNT / 2, "true");
 
     cr_assert_lt(read_count, FEW_READS);
+}
+
+static void copy_info(void *user, const blitzdb_index_info *info) {
+    *(blitzdb_index_info *)user = *info;
+}
+
+/** Describes the inverted index by the scores of some words and by its number of postings. */
+static void describe_texts(char *text_out) {
+    static const char *const words[] = {"often", "rare", "both", "w7"};
+    const blitzdb_column score = {NULL, BLITZDB_COLUMN_SCORE, -1};
+    blitzdb_index_info info;
+    for (size_t i = 0; i < 2 * LENGTH(words); i++) {
+        const blitzdb_filter filter =
+            blitzdb_filter_equal(i < 6 ? "text" : "other", blitzdb_datum_text(words[i / 2]));
+        text_out = stpcpy(
+            text_out,
+            rows_of(db, (blitzdb_query){.filter = &filter,
+                                        .columns = &score,
+                                        .column_count = 1,
+                                        .scorer = i % 2 == 0 ? BLITZDB_SCORER_BM25 : BLITZDB_SCORER_TFIDF}));
+    }
+    OK(blitzdb_index_describe(db, "i", copy_info, &info));
+    (void)sprintf(text_out, " %llu", (unsigned long long)info.entries);
+}
+
+/* The frequency of "often" passes its limit, and "both" and "w7" appear in a second field. */
+Test(json_arrays, added_texts_are_ranked_as_in_a_new_index) {
+    const blitzdb_field texts[] = {fields[2], {"other", BLITZDB_FIELD_TEXT, .source = "$.items[*].other"}};
+    const blitzdb_index index = {
+        sizeof index, "i", BLITZDB_TYPE_JSON, BLITZDB_INDEX_REPLACE, .fields = texts, .field_count = 2};
+    static const char small[] = "{\"items\":[{\"text\":\"often rare\"}]}";
+    char updated[512], rebuilt[512];
+    OK(blitzdb_json_set(db, "b", 1, NULL, small, sizeof small - 1, NULL));
+    OK(blitzdb_index_create(db, &index, NULL));
+
+    update(BLITZDB_JSON_APPEND, "$.items", 0, "{\"other\":\"both w7\"}");
+    for (int round = 0; round < 2; round++) {
+        for (int i = 0; i < 100; i++)
+            update(BLITZDB_JSON_INSERT, "$.items", i * 17,
+                   i % 40 == 0 ? "{\"text\":\"rare both\",\"other\":\"w7\"}" : "{\"text\":\"often often\"}");
+        describe_texts(updated);
+        OK(blitzdb_index_create(db, &index, NULL));
+        describe_texts(rebuilt);
+        cr_assert_str_eq(updated, rebuilt);
+        cr_assert_not_null(strstr(rebuilt, "a:"), "%s", rebuilt);
+    }
 }
 
 /* The planner counts by rank as long as it believes that each document has one value. */
