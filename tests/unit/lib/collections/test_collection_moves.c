@@ -41,10 +41,10 @@ static const struct move moves[] = {
     {SET, "b", 0, 0, {"x", "x"}, "|x"},         {SET, "a", 0, 0, {"x y", ""}, "x y|"},
 };
 
-static const char *both(void) {
+static const char *both(blitzdb *handle) {
     static char text[2 * sizeof seen + 1];
-    const int size = sprintf(text, "%s|", all(db, "a"));
-    strcpy(text + size, all(db, "b"));
+    const int size = sprintf(text, "%s|", all(handle, "a"));
+    strcpy(text + size, all(handle, "b"));
     return text;
 }
 
@@ -63,7 +63,7 @@ static blitzdb_status run(blitzdb *handle, const struct move *move, unsigned fau
     return status;
 }
 
-static blitzdb_status run_and_roll_back(const struct move *move, unsigned fault) {
+static void run_and_roll_back(const struct move *move, unsigned fault, const char *before) {
     const blitzdb_key keys[] = {{T("a"), 0}, {T("b"), 0}};
     const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
     blitzdb_section *section;
@@ -71,9 +71,9 @@ static blitzdb_status run_and_roll_back(const struct move *move, unsigned fault)
     OK(blitzdb_section_begin_optimistic(db, &options, &section));
     OK(blitzdb_section_add_keys(section, keys, 2));
     OK(blitzdb_section_handle(section, 0, &inside));
-    blitzdb_status status = run(inside, move, fault);
+    const blitzdb_status status = run(inside, move, fault);
+    cr_assert_str_eq(both(inside), status == BLITZDB_OK ? move->after : before);
     OK(blitzdb_section_rollback(section));
-    return status;
 }
 
 static void check_move(const struct move *move, unsigned fault, bool has_view) {
@@ -83,9 +83,9 @@ static void check_move(const struct move *move, unsigned fault, bool has_view) {
         (void)!blitzdb_del(db, i == 0 ? "a" : "b", 1);
         OK(add(db, i == 0 ? "a" : "b", move->type, move->before[i], 0));
     }
-    strcpy(before, both());
-    (void)run_and_roll_back(move, fault);
-    cr_assert_str_eq(both(), before);
+    strcpy(before, both(db));
+    run_and_roll_back(move, fault, before);
+    cr_assert_str_eq(both(db), before);
     if (has_view)
         OK(blitzdb_value_freeze(db, T("a"), ANY, &view));
 
@@ -95,9 +95,9 @@ static void check_move(const struct move *move, unsigned fault, bool has_view) {
     if (has_view)
         cr_assert_str_eq(all(blitzdb_value_handle(view), ""), move->before[0]);
     blitzdb_value_destroy(view);
-    cr_assert_str_eq(both(), status == BLITZDB_OK ? move->after : before);
+    cr_assert_str_eq(both(db), status == BLITZDB_OK ? move->after : before);
     reopen();
-    cr_assert_str_eq(both(), status == BLITZDB_OK ? move->after : before);
+    cr_assert_str_eq(both(db), status == BLITZDB_OK ? move->after : before);
 }
 
 Test(moves, a_move_is_whole_or_gone) {
