@@ -25,7 +25,10 @@ static bool meet(struct bzs_leader *leader, const char *address) {
         return bzs_leader_refuse(leader, "that is a member of this group");
     if (!bzs_gossip_request(leader, address, BZS_REQUEST_MEET, bzs_slice_of("")))
         return false;
-    return bzs_slot_map_is_active(map, leader->respondent) ||
+    if (leader->respondent == BZS_SHARD_DEFERRED)
+        return bzs_leader_refuse(leader, "keys were written outside database 0 meanwhile; "
+                                         "the MEET will take effect once they are removed");
+    return bzs_slot_map_is_active(map, (unsigned)leader->respondent) ||
            bzs_leader_refuse(leader, "that group was forgotten; restart it with empty directories");
 }
 

@@ -33,14 +33,11 @@ static enum bzs_slot_state slot_state_of(const struct bzs_slot_map *map, int slo
 static struct bzs_slot_map *swap_map(struct bzs_cluster *cluster, uint64_t role_epoch,
                                      struct bzs_slot_map *map) {
     struct bzs_slot_map *old = cluster->map;
-    bool is_sharded = false;
-    for (unsigned i = 1; i < map->count; i++)
-        is_sharded |= bzs_slot_map_is_active(map, i);
     for (int slot = 0; slot < BZS_SLOTS; slot++)
         if (slot_state_of(map, slot) != slot_state_of(old, slot))
             cluster->slot_states[slot] = (uint8_t)slot_state_of(map, slot);
     cluster->map = map;
-    cluster->is_sharded = is_sharded;
+    cluster->is_sharded = bzs_slot_map_is_sharded(map);
     cluster->import_state = map->migration.stage == BZS_MIGRATION_PREPARED
                                 ? (int)slot_state_of(map, map->migration.slots.first)
                                 : BZS_SLOT_OWN;

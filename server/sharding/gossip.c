@@ -15,6 +15,8 @@ enum {
     BYTES_PER_MS = 4096, /* The rate at which a large request is assumed to be transferred and committed. */
 };
 
+static const struct bzs_slot_range all_slots = {0, BZS_SLOTS - 1};
+
 /**
  * Sends to one address, or to all other shards if it is NULL. If memory runs out the message is lost, which
  * the protocol tolerates.
@@ -113,6 +115,9 @@ static bool has_plausible_versions(const struct bzs_slot_map *map) {
 static bool handle_meet(struct bzs_leader *leader, int sender) {
     if (!has_plausible_versions(&leader->received_map))
         return bzs_leader_refuse(leader, "it has received a damaged slot map");
+    if (sender == BZS_SHARD_DEFERRED)
+        return bzs_leader_refuse(
+            leader, "it has keys outside database 0; the MEET will take effect once they are removed");
     if (leader->map.cluster_id == leader->received_map.cluster_id)
         return sender >= 0
                    ? reannounce(leader)
@@ -127,10 +132,8 @@ static bool handle_meet(struct bzs_leader *leader, int sender) {
         return bzs_leader_refuse(leader, "it is a part of another cluster");
     if (leader->received_map.count == BZS_SHARDS_MAX)
         return bzs_leader_refuse(leader, "the cluster already has the maximum number of groups");
-    bool has_joined =
-        has_no_keys(leader) &&
-        bzs_leader_set_fence(leader, BZS_FENCE_PAUSE_SLOTS, (struct bzs_slot_range){0, BZS_SLOTS - 1}) &&
-        has_no_keys(leader) && join_cluster(leader);
+    bool has_joined = has_no_keys(leader) && bzs_leader_set_fence(leader, BZS_FENCE_PAUSE_SLOTS, all_slots) &&
+                      has_no_keys(leader) && join_cluster(leader);
     bzs_leader_clear_fence(leader);
     return has_joined;
 }
@@ -146,18 +149,54 @@ static const char *rejection_reason(const struct bzs_leader *leader,
     return NULL;
 }
 
+static void warn_of_sender(struct bzs_leader *leader, const char *reason) {
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    if (now_ms < leader->warning_due_ms)
+        return;
+    leader->warning_due_ms = now_ms + WARNING_MS;
+    bzs_say(leader->cluster->host.messages, BZS_WARNING, "%s %s",
+            leader->received_map.shards[BZS_OWN_SHARD].members[0].address, reason);
+}
+
 static bool accepts(struct bzs_leader *leader, const struct bzs_cluster_message *message) {
     const char *reason = rejection_reason(leader, message);
-    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
-    if (reason != NULL && message->kind == BZS_MESSAGE_GOSSIP && now_ms >= leader->warning_due_ms) {
-        leader->warning_due_ms = now_ms + WARNING_MS;
-        bzs_say(leader->cluster->host.messages, BZS_WARNING, "%s %s",
-                leader->received_map.shards[BZS_OWN_SHARD].members[0].address, reason);
-    }
+    if (reason != NULL && message->kind == BZS_MESSAGE_GOSSIP)
+        warn_of_sender(leader, reason);
     return reason == NULL;
 }
 
-/** Merges the received map. Returns the index of the sender, or -1 if the message must be ignored. */
+/**
+ * Returns true if the merged map is the first that has another shard. A map that also takes slots from this
+ * shard does not count, because two shards would serve those slots if it were deferred.
+ */
+static bool begins_sharding(const struct bzs_leader *leader) {
+    return !leader->cluster->is_sharded && bzs_slot_map_is_sharded(&leader->map) &&
+           bzs_slot_map_owns(&leader->map, BZS_OWN_SHARD, all_slots);
+}
+
+/**
+ * Commits the first map that has another shard, or else discards it. That map would make keys outside
+ * database 0 unreachable. Clients may have written such keys since the MEET was sent, so this function checks
+ * for them again while clients are paused.
+ */
+static bool commit_first_sharded_map(struct bzs_leader *leader) {
+    bool is_committed = false;
+    /*
+     * The fence of a migration must stay in place. The first wait pauses nobody, so that clients do not stall
+     * behind a long command.
+     */
+    if (leader->map.migration.stage == BZS_MIGRATION_NONE && bzs_leader_is_empty(leader, 1) &&
+        bzs_leader_set_fence(leader, BZS_FENCE_NONE, all_slots)) {
+        is_committed = bzs_leader_set_fence(leader, BZS_FENCE_PAUSE_SLOTS, all_slots) &&
+                       bzs_leader_is_empty(leader, 1) && bzs_leader_commit_map(leader);
+        bzs_leader_clear_fence(leader);
+    }
+    if (!is_committed)
+        bzs_leader_revert_map(leader);
+    return is_committed;
+}
+
+/** Merges the received map. Returns the index of the sender, ::BZS_SHARD_IGNORED or ::BZS_SHARD_DEFERRED. */
 static int merge_received_map(struct bzs_leader *leader) {
     struct bzs_slot_map *map = &leader->map;
     bool has_changed = bzs_slot_map_merge(map, &leader->received_map);
@@ -166,8 +205,15 @@ static int merge_received_map(struct bzs_leader *leader) {
         bzs_migration_end_import(leader);
         has_changed = true;
     }
-    if ((has_changed && !bzs_leader_commit_map(leader)) || sender <= BZS_OWN_SHARD)
-        return -1;
+    bool is_first = begins_sharding(leader);
+    bool is_merged =
+        is_first ? commit_first_sharded_map(leader) : !has_changed || bzs_leader_commit_map(leader);
+    if (is_first && !is_merged && !bzs_leader_is_empty(leader, 1)) {
+        warn_of_sender(leader, "cannot join this cluster until the keys outside database 0 are removed");
+        return BZS_SHARD_DEFERRED;
+    }
+    if (!is_merged || sender <= BZS_OWN_SHARD)
+        return BZS_SHARD_IGNORED;
     leader->last_contact_ms[sender] = bzs_clock_ms(CLOCK_MONOTONIC);
     return sender;
 }
@@ -176,7 +222,7 @@ static bool is_request(const struct bzs_cluster_message *request) {
     return request->kind != BZS_MESSAGE_GOSSIP && request->kind < BZS_RESPONSE_OK;
 }
 
-static void handle_response(struct bzs_leader *leader, unsigned sender,
+static void handle_response(struct bzs_leader *leader, int sender,
                             const struct bzs_cluster_message *message) {
     struct bzs_cluster_message *request = &leader->request;
     if (!is_request(request) || message->attempt != request->attempt || message->step != request->step)
@@ -191,13 +237,15 @@ static void handle_response(struct bzs_leader *leader, unsigned sender,
 }
 
 static void handle_message(struct bzs_leader *leader, const struct bzs_cluster_message *message) {
-    int sender = accepts(leader, message) ? merge_received_map(leader) : -1;
+    int sender = accepts(leader, message) ? merge_received_map(leader) : BZS_SHARD_IGNORED;
     if (message->kind == BZS_REQUEST_MEET)
         respond(leader, message, handle_meet(leader, sender) ? BZS_RESPONSE_OK : BZS_RESPONSE_REFUSED);
     else if (is_request(message) && sender >= 0)
         respond(leader, message, bzs_migration_handle_request(leader, (unsigned)sender, message));
-    else if (message->kind == BZS_RESPONSE_REFUSED || (message->kind >= BZS_RESPONSE_OK && sender >= 0))
-        handle_response(leader, (unsigned)sender, message);
+    else if (message->kind == BZS_RESPONSE_REFUSED || (message->kind >= BZS_RESPONSE_OK && sender >= 0) ||
+             (message->kind == BZS_RESPONSE_OK && sender == BZS_SHARD_DEFERRED &&
+              leader->request.kind == BZS_REQUEST_MEET))
+        handle_response(leader, sender, message);
 }
 
 /**
@@ -325,6 +373,8 @@ bool bzs_gossip_request(struct bzs_leader *leader, const char *address, enum bzs
         return false;
     if (response == BZS_RESPONSE_OK)
         return true;
+    if (response == BZS_REQUEST_MEET)
+        return bzs_leader_fail(leader, "the other group does not answer, but the MEET may still take effect");
     const char *error = response == kind ? "the other group does not answer" : leader->peer_error;
     bool is_permanent = response == BZS_RESPONSE_REFUSED || response == BZS_REQUEST_BEGIN;
     return is_permanent ? bzs_leader_refuse(leader, error) : bzs_leader_fail(leader, error);

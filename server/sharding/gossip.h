@@ -15,6 +15,12 @@
 enum { BZS_GOSSIP_TICKS = 5 };
 
 /**
+ * These values stand in for the index of a shard whose map was not merged. A *deferred* shard has joined the
+ * cluster, but this group accepts it only once database 0 is the only one with keys.
+ */
+enum { BZS_SHARD_IGNORED = -1, BZS_SHARD_DEFERRED = -2 };
+
+/**
  * Sends this member's announcement (directory.h) to all other members of all shards, once per election
  * timeout and whenever there may be new members. Followers do this too.
  */

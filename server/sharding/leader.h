@@ -29,7 +29,8 @@ struct bzs_leader {
     int64_t last_contact_ms[BZS_SHARDS_MAX];
     /** The last request sent. Its `kind` is replaced by that of the response. */
     struct bzs_cluster_message request;
-    unsigned respondent;                     /**< The shard that has answered the request. */
+    /** The shard that has answered the request. It is negative if that shard's map was not merged. */
+    int respondent;
     char peer_error[BZS_CLUSTER_ERROR_SIZE]; /**< The error text of the response. */
     uint8_t peer_abilities;                  /**< The ::bzs_import_abilities in the last OK response. */
     /** On the target: the group could not log a piece of a string, so the next attempt must send strings

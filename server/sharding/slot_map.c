@@ -27,6 +27,13 @@ bool bzs_slot_map_is_active(const struct bzs_slot_map *map, unsigned shard) {
     return !map->shards[shard].is_forgotten || bzs_slot_map_has_slots(map, shard);
 }
 
+bool bzs_slot_map_is_sharded(const struct bzs_slot_map *map) {
+    for (unsigned i = 1; i < map->count; i++)
+        if (bzs_slot_map_is_active(map, i))
+            return true;
+    return false;
+}
+
 bool bzs_slot_map_has_slots(const struct bzs_slot_map *map, unsigned shard) {
     return memchr(map->owners, (int)shard, BZS_SLOTS) != NULL;
 }

@@ -94,6 +94,8 @@ int bzs_slot_map_find_address(const struct bzs_slot_map *map, const char *addres
 
 /** Returns true if a shard is part of the cluster: it is not forgotten, or it still owns slots. */
 bool bzs_slot_map_is_active(const struct bzs_slot_map *map, unsigned shard);
+/** Returns true if another shard is part of the cluster. */
+bool bzs_slot_map_is_sharded(const struct bzs_slot_map *map);
 bool bzs_slot_map_has_slots(const struct bzs_slot_map *map, unsigned shard);
 bool bzs_slot_map_owns(const struct bzs_slot_map *map, unsigned shard, struct bzs_slot_range slots);
 /** Returns the last slot of the range that starts at `first` and has a single owner. */

@@ -148,6 +148,33 @@ def blocked_before_meeting(one, two):
     patient.close()
 
 
+def late_meeting(server):
+    """A key that is written to database 1 after a MEET was sent stays reachable, and defers the MEET."""
+    for times_out, election_ms in ((False, 250), (True, 100)):
+        first, second = (Group(*server, size=1, election_ms=election_ms) for _ in range(2))
+        with first, second:
+            one, two = first.leader(), second.leader()
+            operator, writer = one.client(), one.client()
+            writer.ask("SELECT", 1)
+            one.ask("SET", "b", 1)
+            refused(meet(two, one), "not empty")  # This connects the groups, so a request can outlast its timeout.
+            two.pause()
+            operator.connection.sendall(encode("CLUSTER", "MEET", two.host, two.port))
+            until(lambda: info(one, "my_epoch") == "1", "the MEET has passed its first check")
+            if times_out:
+                refused(operator.read(), "may still take effect")
+            same(writer.ask("SET", "a", 1), b"OK")
+            two.resume()
+            if not times_out:
+                refused(operator.read(), "will take effect once")
+            until(lambda: "cannot join this cluster until" in one.said(), "the late response arrives")
+            refused(meet(two, one), "keys outside database 0")
+            same((writer.ask("GET", "a"), flags(one, two)), (b"1", None))
+            same(writer.ask("MOVE", "a", 0), 1)
+            until(lambda: flags(one, two), "the MEET takes effect")
+            refused(writer.ask("SET", "a", 1), "only database 0")
+
+
 def rules(one, two):
     client = one.client()
     for words, error in (
@@ -448,6 +475,7 @@ def main():
         recovery(first, pair[1])
     with Group(*server, size=1) as first, Group(*server, size=1) as second:
         blocked_before_meeting(first.leader(), second.leader())
+    late_meeting(server)
     with Group(*server) as first, Group(*server) as second:
         one_group(first)
         lost_leaders(first, second, options.rounds)

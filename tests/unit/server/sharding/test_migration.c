@@ -39,7 +39,7 @@ static const struct bzs_command flush = {.flags = BZS_WRITE};
 static const blitzdb_options *target_options; /* NULL, or options for consensus mode */
 static void (*fault)(void);
 static int steps_left;
-static bool drops_message, has_c;
+static bool drops_message, has_c, has_clients = true;
 static uint8_t value_of_b;
 static int64_t skipped_ms;
 /** If this is not 0, "b" is a large string whose last byte counts the writes, as its first byte does. */
@@ -61,7 +61,7 @@ static enum bzs_router_verdict admit(struct shard *shard, const struct bzs_comma
 static void work_at(struct shard *shard) {
     uint8_t value = 0;
     size_t size;
-    if (admit(shard, &write_key, "b") != BZS_ROUTER_ADMITTED)
+    if (!has_clients || admit(shard, &write_key, "b") != BZS_ROUTER_ADMITTED)
         return;
     const uint8_t expected = value_of_b++;
     for (size_t offset = 0; offset <= last_byte_of_b; offset += last_byte_of_b + (last_byte_of_b == 0)) {
@@ -417,6 +417,57 @@ Test(migration, keeps_its_fence_at_a_meet_from_another_cluster, .init = set_up, 
     cr_assert_eq(meet_source(&other), BZS_RESPONSE_REFUSED);
 
     cr_assert_eq(source.cluster->fence, BZS_FENCE_TRACK_WRITES);
+}
+
+static bool has_key_in_database_1;
+
+static void write_to_database_1(void) {
+    char error[BZS_ROUTER_ERROR_SIZE];
+    const struct bzs_slice argv[] = {{"", 0}, {"a", 1}};
+    struct bzs_router_call call = {&write_key, argv, 2, 1, BZS_NO_SLOT, error, false};
+    blitzdb *db;
+    has_key_in_database_1 = bzs_router_admit(source.cluster, &call) == BZS_ROUTER_ADMITTED;
+    cr_assert_eq(blitzdb_keyspace(source.db, 1, &db), BLITZDB_OK);
+    if (has_key_in_database_1)
+        cr_assert_eq(blitzdb_set(db, "a", 1, "", 0), BLITZDB_OK);
+}
+
+Test(meet, refuses_either_a_write_to_database_1_or_the_other_shard) {
+    steps_left = -1;
+    for (int step = 0; steps_left < 0; step++) {
+        open_shard(&source, 1);
+        open_shard(&target, 2);
+        bzs_leader_bootstrap(source.leader);
+        cr_assert(bzs_leader_commit_map(source.leader));
+        has_key_in_database_1 = false;
+        has_clients = false;
+        fault = write_to_database_1;
+        steps_left = step;
+
+        cr_assert(bzs_gossip_request(source.leader, address_of(&target), BZS_REQUEST_MEET, bzs_slice_of("")));
+
+        fault = NULL;
+        cr_assert_neq(bzs_router_is_sharded(source.cluster), has_key_in_database_1, "moment %d", step);
+        cr_assert_eq(source.cluster->fence, BZS_FENCE_NONE);
+        tear_down();
+    }
+}
+
+/* The source has returned to its state before the MEET, but the target has received slots since then. */
+Test(meet, gives_up_lost_slots_despite_keys_in_database_1, .init = set_up, .fini = tear_down) {
+    run_migration(lose_message, -1);
+    fault = NULL;
+    close_shard(&source);
+    open_shard(&source, 1);
+    bzs_leader_bootstrap(source.leader);
+    cr_assert(bzs_leader_commit_map(source.leader));
+    write_to_database_1();
+    target.leader->gossip_due_ms = 0;
+
+    exchange_gossip();
+
+    cr_assert(has_key_in_database_1);
+    cr_assert_eq(admit(&source, &write_key, "b"), BZS_ROUTER_REFUSED);
 }
 
 Test(slot_map, keeps_its_serial_from_wrapping, .init = set_up, .fini = tear_down) {
