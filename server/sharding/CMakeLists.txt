@@ -9,6 +9,7 @@ target_sources(
             key_set.c
             large_keys.c
             cluster_state.c
+            recovered_shard.c
             router.c
             leader.c
             migration_target.c

@@ -247,16 +247,12 @@ bool bzs_leader_is_empty(struct bzs_leader *leader, unsigned first_keyspace) {
     return true;
 }
 
-static bool is_foreign(const void *user, int slot) {
-    const struct bzs_slot_map *map = user;
-    return map->owners[slot] != BZS_OWN_SHARD;
-}
-
 bool bzs_leader_delete_orphans(struct bzs_leader *leader) {
     /* During an import, the imported keys would be deleted as orphans. */
     assert(leader->map.migration.stage < BZS_MIGRATION_IMPORTING);
     struct bzs_key_set orphans = {.secret = &leader->cluster->secret};
-    struct bzs_slot_scan scan = {leader->cluster->host.db, is_foreign, &leader->map, leader->orphan_cursor};
+    struct bzs_slot_scan scan = {leader->cluster->host.db, bzs_slot_map_is_foreign, &leader->map,
+                                 leader->orphan_cursor};
     bool is_ok = bzs_leader_check(leader, bzs_key_set_scan(&orphans, &scan));
     for (const struct bzs_key_name *key = orphans.first; key != NULL && is_ok; key = key->next)
         is_ok = bzs_leader_delete(leader, (struct bzs_slice){key->data, key->size});

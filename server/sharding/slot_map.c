@@ -42,6 +42,10 @@ bool bzs_slot_map_owns(const struct bzs_slot_map *map, unsigned shard, struct bz
     return map->owners[slots.first] == shard && bzs_slot_map_range_end(map, slots.first) >= slots.last;
 }
 
+bool bzs_slot_map_is_foreign(const void *map, int slot) {
+    return ((const struct bzs_slot_map *)map)->owners[slot] != BZS_OWN_SHARD;
+}
+
 int bzs_slot_map_range_end(const struct bzs_slot_map *map, int first) {
     int last = first;
     while (last + 1 < BZS_SLOTS && map->owners[last + 1] == map->owners[first])

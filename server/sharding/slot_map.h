@@ -98,6 +98,8 @@ bool bzs_slot_map_is_active(const struct bzs_slot_map *map, unsigned shard);
 bool bzs_slot_map_is_sharded(const struct bzs_slot_map *map);
 bool bzs_slot_map_has_slots(const struct bzs_slot_map *map, unsigned shard);
 bool bzs_slot_map_owns(const struct bzs_slot_map *map, unsigned shard, struct bzs_slot_range slots);
+/** Returns true if another shard owns the slot. The signature is that of a filter for ::bzs_slot_scan. */
+bool bzs_slot_map_is_foreign(const void *map, int slot);
 /** Returns the last slot of the range that starts at `first` and has a single owner. */
 int bzs_slot_map_range_end(const struct bzs_slot_map *map, int first);
 

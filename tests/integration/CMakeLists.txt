@@ -117,7 +117,8 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(integration 300 point_in_time ${run} persistence/point_in_time.py ${server} server events)
         if(BLITZDB_HAS_GROUP)
             blitzdb_add_script(
-                integration 300 point_in_time_members ${run} persistence/point_in_time.py ${server} member uncommitted)
+                integration 300 point_in_time_members ${run} persistence/point_in_time.py ${server} member shard
+                uncommitted)
         endif()
         blitzdb_add_script(integration 300 aggregates ${run} commands/aggregates.py ${cli})
         blitzdb_add_script(integration 300 cli_tool ${run} tools/cli_tool.py ${cli})

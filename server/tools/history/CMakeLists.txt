@@ -4,4 +4,4 @@ target_include_directories(blitzdb_history_tool PUBLIC ${CMAKE_CURRENT_SOURCE_DI
 target_link_libraries(
     blitzdb_history_tool
     PUBLIC blitzdb::blitzdb_static
-    PRIVATE blitzdb_tools_common blitzdb_raft_storage blitzdb_warnings blitzdb_hardening)
+    PRIVATE blitzdb_tools_common blitzdb_raft_storage blitzdb_server_core blitzdb_warnings blitzdb_hardening)

@@ -1,5 +1,6 @@
 #include "history_tool.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
@@ -16,6 +17,7 @@
 #include "progress_line.h"
 #include "raft/storage/audit.h"
 #include "raft/storage/history_source.h"
+#include "sharding/recovered_shard.h"
 
 enum { EXIT_USAGE = 2, EXIT_INTERRUPTED = 130, WITHIN_MS = 3600 * 1000 };
 
@@ -48,6 +50,7 @@ struct tool {
     blitzdb_error error;
     struct progress_line progress;
     uint32_t phase;
+    uint64_t foreign_key_count; /**< the keys of other shards that were left out */
 };
 
 bool history_tool_knows(const char *subcommand) {
@@ -103,6 +106,14 @@ static bool read_options(struct tool *tool, struct bzt_arguments arguments, stru
 
 /* ---- Listing ---- */
 
+static int show_percentage(void *user, const blitzdb_progress *progress) {
+    struct tool *tool = user;
+    progress_line_show(
+        &tool->progress,
+        progress->bytes_total > 0 ? (double)progress->bytes_done / (double)progress->bytes_total : -1, NULL);
+    return bzt_interrupted();
+}
+
 static int show_progress(void *user, const blitzdb_progress *progress) {
     struct tool *tool = user;
     if (progress->phase != tool->phase) {
@@ -114,10 +125,7 @@ static int show_progress(void *user, const blitzdb_progress *progress) {
                                                                   : "writing the new directory",
                             tool->is_quiet);
     }
-    progress_line_show(
-        &tool->progress,
-        progress->bytes_total > 0 ? (double)progress->bytes_done / (double)progress->bytes_total : -1, NULL);
-    return bzt_interrupted();
+    return show_percentage(tool, progress);
 }
 
 static void show_event(void *user, const blitzdb_history_event *event) {
@@ -174,18 +182,62 @@ static int sync_parent(const char *path) {
     return errno = env->sync_dir(env->user, parent);
 }
 
+/** Removes the slot map and the keys of other shards from the new database. */
+static blitzdb_status detach_from_cluster(struct tool *tool, const char *path) {
+    const blitzdb_options options = {.struct_size = sizeof options,
+                                     .flags = BLITZDB_OPEN_MUST_EXIST,
+                                     .keyspaces = BLITZDB_KEYSPACES_MAX,
+                                     .error = &tool->error,
+                                     .progress = show_percentage,
+                                     .progress_user = tool};
+    blitzdb *db;
+    progress_line_clear(&tool->progress);
+    progress_line_begin(&tool->progress, "checking for keys of other groups", tool->is_quiet);
+    blitzdb_status status = blitzdb_open(path, &options, &db);
+    if (status != BLITZDB_OK)
+        return status;
+    status = bzs_recovered_shard_detach(db, &tool->foreign_key_count);
+    blitzdb_status close_status = blitzdb_close(db);
+    status = status != BLITZDB_OK ? status : close_status;
+    if (status != BLITZDB_OK)
+        snprintf(tool->error.text, sizeof tool->error.text, "cannot leave out the keys of other groups: %s",
+                 blitzdb_status_text(status));
+    return status;
+}
+
+/** Removes the files of an unfinished database. The directory was empty before, so it has no others. */
+static void discard_files(const char *path) {
+    DIR *directory = opendir(path);
+    if (directory == NULL)
+        return;
+    for (const struct dirent *entry; (entry = readdir(directory)) != NULL;)
+        unlinkat(dirfd(directory), entry->d_name, 0);
+    closedir(directory);
+}
+
+static blitzdb_status copy_import_mark(struct tool *tool, const char *path) {
+    if (!bzs_import_directory_is_marked(tool->dir) || bzs_import_mark_directory(path) == BLITZDB_OK)
+        return BLITZDB_OK;
+    snprintf(tool->error.text, sizeof tool->error.text, "cannot create %.150s/%s", path,
+             BZS_IMPORT_PARTIAL_FILE);
+    return BLITZDB_IO;
+}
+
 /**
  * Writes the new database into a directory, and copies the mark of an unfinished import. The mark is a file
  * and has no log position, so it is copied even if the restored point precedes the import.
  */
 static blitzdb_status restore_into(struct tool *tool, const char *path, blitzdb_history_point *point) {
     blitzdb_status status = blitzdb_history_restore(tool->dir, path, &tool->options, point);
-    if (status != BLITZDB_OK || !bzs_import_directory_is_marked(tool->dir) ||
-        bzs_import_mark_directory(path) == BLITZDB_OK)
+    if (status != BLITZDB_OK)
         return status;
-    snprintf(tool->error.text, sizeof tool->error.text, "cannot create %.150s/%s", path,
-             BZS_IMPORT_PARTIAL_FILE);
-    return BLITZDB_IO;
+    if (tool->options.source != NULL)
+        status = detach_from_cluster(tool, path);
+    if (status == BLITZDB_OK)
+        status = copy_import_mark(tool, path);
+    if (status != BLITZDB_OK && status != BLITZDB_LOCKED)
+        discard_files(path);
+    return status;
 }
 
 /**
@@ -223,6 +275,11 @@ static int run_recover(struct tool *tool) {
             fprintf(stderr, "%s has the same mark; if this point precedes the import, delete its file %s\n",
                     tool->output, BZS_IMPORT_PARTIAL_FILE);
         }
+        if (tool->foreign_key_count > 0)
+            fprintf(stderr,
+                    "Keys left out: %" PRIu64 ". They were hidden copies from a slot migration.\n"
+                    "To get them, recover a point at which a group owned their slots.\n",
+                    tool->foreign_key_count);
         printf("%s holds the data as of position %" PRIu64 ", which the log had reached at %s.\n",
                tool->output, point.position, history_time_print(point.time_ms).text);
         return EXIT_SUCCESS;
@@ -245,8 +302,9 @@ static int run(struct tool *tool) {
         if (source == NULL)
             return fail(tool, tool->error.status);
         /* A restored database does not belong to the old group. That group's users would override the new
-         * configuration, and bring back passwords that have been revoked since. */
-        static const char *const group_state[] = {"blitzdb.slots", "blitzdb.users", NULL};
+         * configuration, and bring back passwords that have been revoked since. The slot map is removed
+         * later, by detach_from_cluster(). */
+        static const char *const group_state[] = {"blitzdb.users", NULL};
         tool->options.omitted_attachments = group_state;
     }
     tool->options.source = source;

@@ -230,6 +230,34 @@ def case_member(program):
         check_pruning(follower, lambda: not list(Path(follower.data).glob("group/image-*")))
 
 
+def case_shard(program):
+    """The hidden copies of a slot migration are not restored, on either side of it."""
+    def rest():
+        until(lambda: all(b"move_state:none" in member.ask("CLUSTER", "INFO") for member in pair), "the move is over")
+
+    first, second = (Group(program, *KEEP, size=1, election_ms=300) for _ in range(2))
+    with first, second:
+        source, target = pair = first.leader(), second.leader()
+        ask_all(source.client(), [("SET", "a", 1), *(("SET", "{b}%d" % i, "x" * 10000) for i in range(600)),
+                                  ("CLUSTER", "MEET", target.host, target.port)])
+        for memory in ("4mb", 0):  # The first migration fails halfway, and the second one succeeds.
+            target.ask("CONFIG", "SET", "maxmemory", memory)
+            ask_all(source.client(), [("CLUSTER", "MOVE", 0, 8191, target.address)])
+            rest()
+        for member, own_keys in ((target, []), (source, ["a"])):
+            text = listing(member, "deletion of", "--deletions", 10)  # The member has deleted its copies.
+            position = re.search(r"Z +(\d+)  deletion of", text)[1]
+            output = member.folder + "/recovered"
+            said = cli(member, "recover", "--dir", member.data, "--position", position, "-o", output)
+            keys = cli(member, "--dir", output, "--raw", "keys", "*").split()
+            expect(keys == own_keys, "%d keys are restored" % len(keys))
+            expect("Keys left out: " in said, said)
+        founders = Group(program, size=1, election_ms=100)
+        founders.members[0].data = output
+        with founders:
+            expect(ask_all(founders.leader().client(), [("MGET", "a", "{b}1")]) == [[b"1", None]], "it has all slots")
+
+
 def case_uncommitted(program):
     """A write that a leader logged without a quorum is never restored, even after a snapshot has replaced its log."""
     def holds_lost():
