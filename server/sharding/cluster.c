@@ -8,6 +8,9 @@
 #include "sharding/migration.h"
 
 enum { INBOX_BYTES_MAX = 16 << 20 }; /* Received messages beyond this total size are dropped. */
+enum {
+    MAP_WAIT_TIMEOUTS = 4
+}; /* A restarted group normally has a leader within this many election timeouts. */
 
 /* ---- Operator requests ---- */
 
@@ -155,6 +158,9 @@ void bzs_cluster_destroy(struct bzs_cluster *cluster) {
 }
 
 bool bzs_cluster_start(struct bzs_cluster *cluster, struct bzs_group_thread *group) {
+    struct bzs_group_view view;
+    bzs_raft_status_view(cluster->host.raft_status, &view);
+    cluster->has_started_empty = view.group_id == 0;
     cluster->group = group;
     cluster->has_thread = pthread_create(&cluster->thread, NULL, run, cluster) == 0;
     return cluster->has_thread;
@@ -190,6 +196,23 @@ void bzs_cluster_receive(struct bzs_cluster *cluster, struct bzs_slice message) 
     cluster->inbox_bytes += message.size;
     pthread_mutex_unlock(&cluster->mutex);
     bzs_cluster_wake(cluster);
+}
+
+bool bzs_cluster_knows_slots(struct bzs_cluster *cluster, bool is_in_section) {
+    struct bzs_group_view view;
+    if (!cluster->has_read_map && !is_in_section)
+        bzs_cluster_refresh(cluster);
+    if (cluster->has_read_map)
+        return true;
+    /* A new Raft group is in no cluster, so its founders can report it before their first election. */
+    bzs_raft_status_view(cluster->host.raft_status, &view);
+    return cluster->has_started_empty && view.leader_id == 0;
+}
+
+int64_t bzs_cluster_map_deadline_ms(struct bzs_cluster *cluster, int64_t now_ms) {
+    atomic_compare_exchange_strong(&cluster->map_deadline_ms, &(int64_t){0},
+                                   now_ms + MAP_WAIT_TIMEOUTS * cluster->election_ms);
+    return cluster->map_deadline_ms;
 }
 
 static const char *migration_state(const struct bzs_cluster *cluster) {

@@ -33,6 +33,17 @@ void bzs_cluster_receive(struct bzs_cluster *cluster, struct bzs_slice message);
  */
 bool bzs_cluster_submit(struct bzs_cluster *cluster, struct bzs_cluster_request *request);
 
+/**
+ * Returns true if the topology has the real owners of the slots. After a start it gives all slots to this
+ * shard until the slot map has been read. The function tries to read the map unless `is_in_section` is true.
+ */
+bool bzs_cluster_knows_slots(struct bzs_cluster *cluster, bool is_in_section);
+/**
+ * Returns the time until which commands may wait for the slot map. The first call fixes that time, so a
+ * member that is cut off from the others soon replies at once.
+ */
+int64_t bzs_cluster_map_deadline_ms(struct bzs_cluster *cluster, int64_t now_ms);
+
 /** A copy of the state that the CLUSTER subcommands report. It is too large for the stack. */
 struct bzs_topology {
     struct bzs_group_view view;

@@ -37,6 +37,7 @@ static struct bzs_slot_map *swap_map(struct bzs_cluster *cluster, uint64_t role_
         if (slot_state_of(map, slot) != slot_state_of(old, slot))
             cluster->slot_states[slot] = (uint8_t)slot_state_of(map, slot);
     cluster->map = map;
+    cluster->has_read_map = true;
     cluster->is_sharded = bzs_slot_map_is_sharded(map);
     cluster->import_state = map->migration.stage == BZS_MIGRATION_PREPARED
                                 ? (int)slot_state_of(map, map->migration.slots.first)

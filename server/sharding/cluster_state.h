@@ -54,6 +54,7 @@ struct bzs_cluster {
     int64_t election_ms;
     pthread_t thread;
     bool has_thread;
+    bool has_started_empty; /**< This member belonged to no Raft group when it started. */
 
     /* Only the cluster thread uses these fields. They describe its last announcement. */
     int64_t announce_due_ms;
@@ -64,6 +65,7 @@ struct bzs_cluster {
     _Atomic uint64_t role_epoch; /**< The role epoch in which the map was read, or 0 if reading it failed. */
     _Atomic uint64_t serial, loss_count;
     _Atomic bool is_sharded;
+    _Atomic bool has_read_map; /**< Until this is set, `map` is that of a Raft group in no cluster. */
     /** The ::bzs_slot_state of the prepared slots, or ::BZS_SLOT_OWN if there are none. */
     _Atomic int import_state;
     _Atomic uint8_t slot_states[BZS_SLOTS];
@@ -79,6 +81,7 @@ struct bzs_cluster {
     _Atomic bool evicted_imported_key; /**< An imported key was evicted. */
     _Atomic bool awaits_commit, is_stopping;
     _Atomic uint64_t migrated_keys;
+    _Atomic int64_t map_deadline_ms; /**< See bzs_cluster_map_deadline_ms(). It is 0 before the first call. */
 
     /* Guarded by the mutex. It may be taken under locks of the library, and no lock is taken under it. */
     pthread_mutex_t mutex;

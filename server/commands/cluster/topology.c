@@ -11,6 +11,7 @@
 #include "commands/cluster/handlers.h"
 #include "commands/server/info_commands.h"
 #include "session/endpoint.h"
+#include "session/suspend.h"
 
 enum { ID_SIZE = 41 };
 
@@ -91,6 +92,35 @@ static void reply_with(struct bzs_call *call,
     free(topology);
 }
 
+static bool has_status_changed(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+    return wait->value != state->worker->role_epoch.status_changes_seen;
+}
+
+/** The suspension's `value` is the number of changes of the Raft status that the worker had seen. */
+static const struct bzs_suspend_reason for_slot_map = {.resumption = BZS_RESUME_DISPATCH,
+                                                       .at_shutdown = BZS_SHUTDOWN_WAKES,
+                                                       .shown_as = BZS_POSTPONED,
+                                                       .is_over = has_status_changed};
+
+/**
+ * Returns true if the owners of the slots are known. Otherwise it postpones the command for a while, and then
+ * replies with LOADING, which makes a cluster client ask another node.
+ */
+static bool check_knows_slots(struct bzs_call *call) {
+    const struct bzs_worker *worker = call->session->worker;
+    if (!bzs_call_has_cluster(call))
+        return false;
+    if (bzs_cluster_knows_slots(call->server->cluster, call->session->in_exec))
+        return true;
+    int64_t until_ms = bzs_cluster_map_deadline_ms(call->server->cluster, worker->tick_ms);
+    if (worker->tick_ms >= until_ms || call->server->stopping || !bzs_call_may_suspend(call))
+        return bzs_refuse(call, "LOADING This member has not loaded its slot map yet");
+    bzs_session_suspend(call, (struct bzs_suspension){.reason = &for_slot_map,
+                                                      .until_ms = until_ms,
+                                                      .value = worker->role_epoch.status_changes_seen});
+    return false;
+}
+
 static void reply_gathered(struct bzs_reply *reply, size_t count, struct bzs_reply *elements) {
     bzs_reply_array(reply, count);
     bzs_reply_take(reply, elements);
@@ -160,7 +190,8 @@ static void reply_slots(struct bzs_call *call, const struct bzs_topology *topolo
 }
 
 void bzs_run_cluster_slots(struct bzs_call *call) {
-    reply_with(call, reply_slots);
+    if (check_knows_slots(call))
+        reply_with(call, reply_slots);
 }
 
 /* ---- SHARDS ---- */
@@ -227,7 +258,8 @@ static void reply_shards(struct bzs_call *call, const struct bzs_topology *topol
 }
 
 void bzs_run_cluster_shards(struct bzs_call *call) {
-    reply_with(call, reply_shards);
+    if (check_knows_slots(call))
+        reply_with(call, reply_shards);
 }
 
 /* ---- NODES and REPLICAS ---- */
@@ -273,7 +305,8 @@ static void reply_nodes(struct bzs_call *call, const struct bzs_topology *topolo
 }
 
 void bzs_run_cluster_nodes(struct bzs_call *call) {
-    reply_with(call, reply_nodes);
+    if (check_knows_slots(call))
+        reply_with(call, reply_nodes);
 }
 
 static void reply_replicas(struct bzs_call *call, const struct bzs_topology *topology) {

@@ -452,6 +452,37 @@ def lost_leaders(source, target, rounds):
     same(reader.ask("STRLEN", "filler1"), moved("filler1", target.leader()))
 
 
+def restarted_member(group):
+    """A restarted member waits for its slot map instead of reporting that its group has all slots."""
+    member = group.followers()[0]
+    before = ranges(member)
+    expect(len(before) > 1, "both groups have slots")
+    member.restart()
+    same(ranges(member), before)
+
+
+def lone_member(server):
+    """Without a quorum, a restarted member reports no slots, but a founder of a new group does."""
+    group = Group(*server, size=2, election_ms=100)
+    member, other = group.members
+    with contextlib.ExitStack() as stack:
+        stack.push(group)
+        member.start()
+        same(ranges(member), [(*ALL, member.port)])
+        other.start()
+        group.settle()
+        other.kill()
+        member.restart()
+        for subcommand in ("SLOTS", "SHARDS", "NODES"):
+            refused(member.ask("CLUSTER", subcommand), "LOADING")
+        client = member.client()
+        ask_all(client, [("MULTI",), ("CLUSTER", "SLOTS")])
+        refused(client.ask("EXEC")[0], "LOADING")
+        same(info(member, "state"), "fail")
+        other.start()
+        until(lambda: not isinstance(member.ask("CLUSTER", "SLOTS"), Failure), "the member knows its slots")
+
+
 def check_by_redis(members):
     until(lambda: len({repr(member.ask("CLUSTER", "SLOTS")) for member in members}) == 1, "all know the same")
     said = subprocess.run(["redis-cli", "--cluster", "check", members[0].address], capture_output=True, text=True)
@@ -480,6 +511,8 @@ def main():
         one_group(first)
         lost_leaders(first, second, options.rounds)
         check_by_redis(first.members + second.members)
+        restarted_member(first)
+    lone_member(server)
 
 
 if __name__ == "__main__":
