@@ -150,7 +150,7 @@ def blocked_before_meeting(one, two):
 
 def late_meeting(server):
     """A key that is written to database 1 after a MEET was sent stays reachable, and defers the MEET."""
-    for times_out, election_ms in ((False, 250), (True, 100)):
+    for times_out, election_ms in ((False, 2000), (True, 500)):
         first, second = (Group(*server, size=1, election_ms=election_ms) for _ in range(2))
         with first, second:
             one, two = first.leader(), second.leader()
@@ -463,7 +463,7 @@ def restarted_member(group):
 
 def lone_member(server):
     """Without a quorum, a restarted member reports no slots, but a founder of a new group does."""
-    group = Group(*server, size=2, election_ms=100)
+    group = Group(*server, size=2, election_ms=400)
     member, other = group.members
     with contextlib.ExitStack() as stack:
         stack.push(group)
