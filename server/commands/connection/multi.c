@@ -74,7 +74,7 @@ static bool has_scripts(const struct bzs_multi *multi) {
 static blitzdb_status begin_section(struct bzs_call *call, const struct bzs_multi *multi,
                                     blitzdb_section **section_out) {
     struct bzs_scope scope;
-    bzs_scope_of_queue(&scope, multi, call->session->keyspace, call->server->config->databases);
+    bzs_scope_of_queue(&scope, multi, call->session);
     scope.whole |= has_scripts(multi);
     blitzdb_section_options options = bzs_scope_options(&scope, multi);
     blitzdb_status status = BLITZDB_OK;

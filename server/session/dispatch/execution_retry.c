@@ -44,8 +44,7 @@ static void begin_run(struct bzs_execution *execution) {
 static void run_queue(struct bzs_execution *execution, struct bzs_call *call) {
     const struct bzs_multi *queue = execution->queue;
     struct bzs_scope scope;
-    bzs_scope_of_queue(&scope, queue, execution->session.keyspace,
-                       execution->session.worker->server->config->databases);
+    bzs_scope_of_queue(&scope, queue, &execution->session);
     if (bzs_execution_begin_section(execution, &scope, 0)) {
         bzs_scope_lift_limit(call->server, queue, execution->run.section);
         bzs_reply_array(call->reply, queue->command_count);

@@ -117,7 +117,7 @@ static struct bzs_blocking_claim blocking_claim_of(const struct bzs_call *call) 
     bool writes = bzs_command_may_write(call->command) && !bzs_multi_is_open(multi);
     struct bzs_scope scope;
     if (bzs_multi_is_open(multi) && (call->command->traits & BZS_RUNS_QUEUE) != 0) {
-        bzs_scope_of_queue(&scope, multi, call->session->keyspace, call->server->config->databases);
+        bzs_scope_of_queue(&scope, multi, call->session);
         writes = multi->may_write;
     } else {
         bzs_scope_of_call(&scope, call);

@@ -3,6 +3,7 @@
 #include "base/decimal.h"
 #include "catalog/key_search.h"
 #include "session/shared/shared.h"
+#include "sharding/router.h"
 
 static void init(struct bzs_scope *scope) {
     scope->keys = scope->few;
@@ -52,8 +53,11 @@ static unsigned select_keyspace(const struct bzs_queued *queued, unsigned keyspa
     return is_valid ? (unsigned)number : keyspace;
 }
 
-void bzs_scope_of_queue(struct bzs_scope *scope, const struct bzs_multi *multi, unsigned keyspace,
-                        int64_t databases) {
+void bzs_scope_of_queue(struct bzs_scope *scope, const struct bzs_multi *multi,
+                        const struct bzs_session *session) {
+    const struct bzs_server *server = session->worker->server;
+    const int64_t databases = bzs_router_is_sharded(server->cluster) ? 1 : server->config->databases;
+    unsigned keyspace = session->keyspace;
     init(scope);
     for (size_t i = 0; i < multi->command_count; i++) {
         const struct bzs_queued *queued = multi->commands[i];

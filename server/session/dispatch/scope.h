@@ -24,11 +24,11 @@ struct bzs_scope {
 void bzs_scope_of_call(struct bzs_scope *scope, const struct bzs_call *call);
 
 /**
- * Collects the keys of a transaction that starts in this keyspace; `databases` is the number of keyspaces. A
- * script contributes only the keys that it declares.
+ * Collects the keys of a transaction that starts in the session's keyspace. A script contributes only the
+ * keys that it declares.
  */
-void bzs_scope_of_queue(struct bzs_scope *scope, const struct bzs_multi *multi, unsigned keyspace,
-                        int64_t databases);
+void bzs_scope_of_queue(struct bzs_scope *scope, const struct bzs_multi *multi,
+                        const struct bzs_session *session);
 
 static inline void bzs_scope_deinit(struct bzs_scope *scope) {
     if (scope->keys != scope->few)
