@@ -460,6 +460,18 @@ static bool awaits_drain(struct bzs_call *call) {
     return true;
 }
 
+/** Returns true if the call names a shard channel that belongs to another shard, as far as this member knows.
+ */
+static bool names_foreign_channel(const struct bzs_call *call) {
+    const struct bzs_key_spec *channels = &call->command->keys[0];
+    if ((channels->flags & BZS_NOT_KEY) == 0)
+        return false;
+    for (size_t i = 1; i < call->argc && (i == 1 || channels->last < 0); i++)
+        if (bzs_router_is_foreign_key(call->server->cluster, call->argv[i]))
+            return true;
+    return false;
+}
+
 bool bzs_routing_admit(struct bzs_call *call) {
     struct bzs_worker *worker = call->session->worker;
     enum need need = need_of(call);
@@ -476,6 +488,11 @@ bool bzs_routing_admit(struct bzs_call *call) {
         return false;
     if ((leads || follows) && !passes_router(call))
         return false;
+    /* Without a fresh role, the slot map is too old for a redirection. */
+    if (!leads && !follows && names_foreign_channel(call)) {
+        await_leader(call);
+        return false;
+    }
     if (need == NOTHING)
         return true;
     bool runs = leads ? admit_as_leader(call, need) : admit_as_non_leader(call, need, follows);

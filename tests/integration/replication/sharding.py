@@ -193,6 +193,9 @@ def rules(one, two):
         refused(client.ask(*words), error)
     ask_all(client, [("SELECT", 0), ("SORT", "b", "BY", "{b}*", "GET", "#"), ("MULTI",), ("GET", "b"), ("GET", "c")])
     refused(client.ask("EXEC"), "CROSSSLOT")
+    for last in [("PING",)] + [("EVAL", "return 1", 0)] * has_scripts(one):  # The keys after a refused SELECT stay in database 0.
+        ask_all(client, [("MULTI",), ("SELECT", 1), ("SET", "{b}after", 1), ("DEL", "{b}after"), last])
+        same(client.ask("EXEC")[1:3], [b"OK", 1])
     if has_scripts(one):
         same(client.ask("EVAL", "return redis.call('EXISTS', 'c')", 1, "b"), 0)
         refused(client.ask("EVAL", "return redis.call('SET', 'a', 1)", 0), "non local key")
@@ -461,6 +464,20 @@ def restarted_member(group):
     same(ranges(member), before)
 
 
+def channels_without_leader(server):
+    """A member without a quorum accepts only the shard channels of its own group."""
+    with Group(*server, size=2, election_ms=500) as first, Group(*server, size=1, election_ms=500) as second:
+        until(lambda: meet(first.leader(), second.leader()) == b"OK", "the groups meet")
+        until(lambda: move(first.leader(), UPPER, second.leader()) == "", "the slots move")
+        member, follower = first.leader(), first.followers()[0]
+        follower.kill()
+        until(lambda: member.state() != "leader", "it steps down")
+        for words in (("SSUBSCRIBE", "a"), ("SSUBSCRIBE", "b", "a"), ("SPUBLISH", "a", "lost")):
+            refused(member.ask(*words), "CLUSTERDOWN")
+        same(member.ask("SSUBSCRIBE", "b"), [b"ssubscribe", b"b", 1])
+        follower.start()
+
+
 def lone_member(server):
     """Without a quorum, a restarted member reports no slots, but a founder of a new group does."""
     group = Group(*server, size=2, election_ms=400)
@@ -512,6 +529,7 @@ def main():
         lost_leaders(first, second, options.rounds)
         check_by_redis(first.members + second.members)
         restarted_member(first)
+    channels_without_leader(server)
     lone_member(server)
 
 
