@@ -164,7 +164,7 @@ void bzd_table_age(struct bzd_table *table, unsigned forgotten);
 
 /**
  * bzd_table_bytes_ahead() returns the bytes that one of the next inserts will add to `bytes`. Tables grow by
- * whole shelves and pages, so a caller with a memory limit counts them in advance, while there is time to
+ * whole slabs and pages, so a caller with a memory limit counts them in advance, while there is time to
  * make room. Buckets and nodes may each grow by ::BZD_TABLE_SMALL_STEP without being announced.
  */
 enum { BZD_TABLE_SMALL_STEP = 512 };

@@ -24,7 +24,7 @@ static void set_bucket_count(struct bzd_table *table, uint32_t count) {
 /** Adds an empty bucket; false: no memory. */
 static bool add_bucket(struct bzd_table *table) {
     uint32_t index = table->bucket_count;
-    if (index == bzd_places_capacity(&table->buckets) && !bzd_places_add_shelf(&table->buckets))
+    if (index == bzd_places_capacity(&table->buckets) && !bzd_places_add_slab(&table->buckets))
         return false;
     bzd_places_enter(&table->buckets, index);
     memset(bzd_bucket_at(table, index), 0, sizeof(struct bzd_bucket));
@@ -37,8 +37,8 @@ static void drop_bucket(struct bzd_table *table) {
     uint32_t index = table->bucket_count - 1;
     set_bucket_count(table, index);
     bzd_places_leave(&table->buckets, index);
-    if (index == bzd_places_shelf_begin(table->buckets.shelf_count - 1))
-        bzd_places_drop_shelf(&table->buckets);
+    if (index == bzd_places_slab_begin(table->buckets.slab_count - 1))
+        bzd_places_drop_slab(&table->buckets);
 }
 
 /** Notes how much memory the table has now. */
@@ -134,7 +134,7 @@ static unsigned next_base(unsigned base, uint32_t index, unsigned bit) {
 }
 
 /**
- * Starts loading the two buckets of the next split, which follow these two in memory unless a shelf ends
+ * Starts loading the two buckets of the next split, which follow these two in memory unless a slab ends
  * here. The inserts until that split hide the cache misses.
  */
 static void prefetch_next_split(const struct targets *targets) {

@@ -3,24 +3,24 @@
 enum {
     FREE_NODES_KEPT = 8, /* free nodes that are no reason to compact */
     FREE_SHIFT = 2,      /* and as little is a quarter of all */
-    /* The last shelf is given back if the others have an eighth more room than the nodes need. */
+    /* The last slab is given back if the others have an eighth more room than the nodes need. */
     ROOM_SHIFT = 3,
     STEPS_MAX = 2, /* nodes moved in one call */
 };
 
-static void drop_shelves(struct bzd_places *nodes, uint32_t count) {
-    while (nodes->shelf_count > count)
-        bzd_places_drop_shelf(nodes);
+static void drop_slabs(struct bzd_places *nodes, uint32_t count) {
+    while (nodes->slab_count > count)
+        bzd_places_drop_slab(nodes);
 }
 
 blitzdb_status bzd_overflow_reserve(struct bzd_table *table, size_t count) {
-    uint32_t shelves_before = table->overflow.shelf_count;
+    uint32_t slabs_before = table->overflow.slab_count;
     uint32_t used = table->overflow_count - table->overflow_free_count;
     if (count > BZD_OVERFLOW_MAX - used)
         return BLITZDB_NO_MEMORY;
     while (bzd_places_capacity(&table->overflow) - used < count) {
-        if (!bzd_places_add_shelf(&table->overflow)) {
-            drop_shelves(&table->overflow, shelves_before);
+        if (!bzd_places_add_slab(&table->overflow)) {
+            drop_slabs(&table->overflow, slabs_before);
             return BLITZDB_NO_MEMORY;
         }
     }
@@ -100,13 +100,13 @@ bool bzd_overflow_compact(struct bzd_table *table) {
     for (unsigned i = 0; i < STEPS_MAX && has_many_free(table); i++)
         drop_last_node(table);
     /*
-     * The last shelf is freed only if the others have room to spare, so that it is not freed and allocated
+     * The last slab is freed only if the others have room to spare, so that it is not freed and allocated
      * repeatedly.
      */
-    uint32_t shelves = table->overflow.shelf_count;
+    uint32_t slabs = table->overflow.slab_count;
     uint32_t count = table->overflow_count + (table->overflow_count >> ROOM_SHIFT);
-    if (shelves < 2 || count > bzd_places_shelf_begin(shelves - 1))
+    if (slabs < 2 || count > bzd_places_slab_begin(slabs - 1))
         return !has_many_free(table);
-    bzd_places_drop_shelf(&table->overflow);
-    return false; /* The next shelf may be unused too. */
+    bzd_places_drop_slab(&table->overflow);
+    return false; /* The next slab may be unused too. */
 }

@@ -170,7 +170,7 @@ Test(db_upkeep, sweep_closes_holes) {
 /* In a large database that grows, writers find memory that the pump has made ready, and map no region.
  */
 Test(db_upkeep, pump_prepares_memory) {
-    enum { LARGE = 20000, LARGER = 40000, STEP = 100, VALUE_SIZE = 2000, SHELVES_MAX = 4 };
+    enum { LARGE = 20000, LARGER = 40000, STEP = 100, VALUE_SIZE = 2000, SLABS_MAX = 4 };
     uint64_t maps = 0;
     blitzdb_options options = fixture_options();
     options.shard_count = 1;
@@ -185,7 +185,7 @@ Test(db_upkeep, pump_prepares_memory) {
         maps += mem_env_calls(disk, MEM_CALL_MAP);
     }
 
-    cr_assert_leq(maps, SHELVES_MAX, "more than the small ones of the table");
+    cr_assert_leq(maps, SLABS_MAX, "more than the small ones of the table");
 }
 
 /* A snapshot replaces the log before it; what comes later is replayed on top. */

@@ -99,7 +99,7 @@ Test(table, matches_tags) {
     }
 }
 
-/* Buckets are aligned to cache lines, in small and in mapped shelves. */
+/* Buckets are aligned to cache lines, in small and in mapped slabs. */
 Test(table, buckets_are_aligned) {
     fill(0, 20000);
 
@@ -180,22 +180,22 @@ static void counting_discard(void *user, void *memory, size_t size) {
     mem_env_table(env)->discard(user, memory, size);
 }
 
-/* Pages that a shrinking table no longer counts go back to the system, also from shelves that stay. */
+/* Pages that a shrinking table no longer counts go back to the system, also from slabs that stay. */
 Test(table, discards_what_it_no_longer_counts) {
     static blitzdb_env counting;
     counting = *mem_env_table(env);
     counting.discard = counting_discard;
     bzd_table_init(&table, &counting, &arena, &hash_key);
     fill(0, KEYS);
-    uint32_t shelves = table.buckets.shelf_count;
+    uint32_t slabs = table.buckets.slab_count;
 
     uint32_t end = KEYS;
-    while (table.buckets.shelf_count == shelves && discarded_bytes == 0 && end > 0) {
+    while (table.buckets.slab_count == slabs && discarded_bytes == 0 && end > 0) {
         end--;
         drain(end, end + 1);
     }
 
-    cr_assert_eq(table.buckets.shelf_count, shelves);
+    cr_assert_eq(table.buckets.slab_count, slabs);
     cr_assert_eq(discarded_bytes, 4096);
 }
 
@@ -511,7 +511,7 @@ Test(table, reservation_refused_half_way) {
         status = bzd_table_reserve(&table, 3000);
         mem_env_disarm(env);
         cr_assert(status == BLITZDB_OK || table.bytes == 0, "call %llu", (unsigned long long)nth);
-        cr_assert(status == BLITZDB_OK || table.overflow.shelf_count + table.buckets.shelf_count == 0);
+        cr_assert(status == BLITZDB_OK || table.overflow.slab_count + table.buckets.slab_count == 0);
         cr_assert(bzd_table_is_valid(&table) && bzd_arena_is_valid(&arena));
         cr_assert_lt(nth, 100);
     }
@@ -525,7 +525,7 @@ Test(table, unused_reservation_goes_back) {
     for (int i = 0; i < 100; i++)
         bzd_table_maintain(&table);
 
-    cr_assert_leq(table.overflow.shelf_count, 2);
+    cr_assert_leq(table.overflow.slab_count, 2);
     cr_assert_leq(table.bytes, 1024);
 }
 

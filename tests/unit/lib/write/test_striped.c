@@ -141,8 +141,8 @@ Test(striped, table_shrinks_after_the_last_insert) {
     blitzdb_batch_destroy(batch);
 }
 
-/* Large shelves count as memory only when they are used, so freeing one does not change the table's size. */
-Test(striped, large_batch_leaves_no_spare_shelves) {
+/* Large slabs count as memory only when they are used, so freeing one does not change the table's size. */
+Test(striped, large_batch_leaves_no_spare_slabs) {
     enum { COUNT = 20000 };
     blitzdb_batch *batch;
     OK(blitzdb_batch_create(db, &batch));
