@@ -118,8 +118,9 @@ static bool accepts_logins_of(const struct bzs_user *user, const struct bzs_user
  * Prepares a user to replace its previous version `before`. This decides whether the user's clients are
  * disconnected, and copies the fast hashes of passwords that have already been verified.
  */
-static void prepare_replacement(struct bzs_user *user, const struct bzs_user *before, bool reviews_logins) {
-    user->ends_logins = reviews_logins && !accepts_logins_of(user, before);
+static void prepare_replacement(struct bzs_user *user, const struct bzs_user *before,
+                                bool revalidates_logins) {
+    user->ends_logins = revalidates_logins && !accepts_logins_of(user, before);
     for (size_t i = 0; i < user->password_count; i++) {
         const struct bzs_password *known = find_password(before, &user->passwords[i]);
         if (known != NULL && !known->has_digest && !user->passwords[i].has_digest)
@@ -131,7 +132,7 @@ static bool apply(struct bzs_access *access, struct effect *effect, const struct
     for (size_t i = 0; i < effect->defined.count; i++) {
         struct bzs_user *user = effect->defined.items[i], *before = bzs_access_find(access, user->name);
         if (before != NULL)
-            prepare_replacement(user, before, changes->reviews_logins);
+            prepare_replacement(user, before, changes->revalidates_logins);
         bzs_user_release(before);
     }
     access->was_changed = true;

@@ -28,7 +28,7 @@ struct bzs_user_changes {
      * passwords. A user's clients are then logged out, unless the new version accepts every password that the
      * old one accepted.
      */
-    bool reviews_logins;
+    bool revalidates_logins;
 };
 
 /**

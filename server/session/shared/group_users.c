@@ -66,7 +66,7 @@ static bool put_in_force(struct bzs_group_users *users, const struct bzs_user_up
     const struct bzs_user_changes changes = {
         {update->text, update->size},
         update->is_whole,
-        .reviews_logins =
+        .revalidates_logins =
             !is_own && (users->serial == 0 || bzs_clock_ms(BZS_LEASE_CLOCK) > users->current_until_ms)};
     bool is_done = bzs_user_changes_apply(&server->access, &changes, server->messages);
     server->settings_epoch++; /* This makes the workers close the sessions that have lost their rights. */
