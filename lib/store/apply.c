@@ -27,7 +27,9 @@ static blitzdb_status remove_entry(struct target target) {
     return BLITZDB_OK;
 }
 
-/** Returns an entry for the record's key that holds a string or the anchor of a collection. */
+/**
+ * Builds an entry for the record's key. `value` is a string, or the anchor (types/value.h) of a collection.
+ */
 static struct bzd_entry entry_of(const struct bzd_record *record, struct bzd_slice value,
                                  unsigned collection) {
     return (struct bzd_entry){record->keyspace, record->key, value, record->expire_at_ms,
@@ -62,7 +64,7 @@ static blitzdb_status make(struct target target, const struct bzd_record *record
     return status;
 }
 
-/** Tells the read views how much the edits of a record may have taken out of a collection. */
+/** Gives the open read views an estimate of how many bytes a record's edits removed from a collection. */
 static void tell_views(struct target target, const struct bzd_record *record, uint64_t bytes_before,
                        const struct bzd_value *after) {
     enum { COPIED_PER_RECORD_BYTE = 256 }; /* An edit of a few bytes may copy a page of a few KiB. */
@@ -95,7 +97,7 @@ static struct target target_of(struct bzd_shard *shard, uint64_t hash, const str
                            bzd_table_find(bzd_shard_table(shard, record->keyspace), hash, record->key)};
 }
 
-/** Writes one range into a string, which is that of the target or an empty one. */
+/** Writes one range of bytes into the string of `entry`, which is the target's entry or a new, empty one. */
 static blitzdb_status put_range(struct target target, const struct bzd_entry *entry, struct bzd_patch patch) {
     struct bzd_shard *shard = target.shard;
     bzd_shard_before_edit(shard, target.hash, target.ref);
@@ -278,7 +280,7 @@ static blitzdb_status attach_tail(struct bzd_store *store, const struct bzd_reco
 
 static blitzdb_status apply_any(struct bzd_store *store, const struct bzd_record *record, bool locks) {
     switch (record->type) {
-    case BZD_RECORD_BATCH: /* its records follow and come in one group: nothing to do for the bracket */
+    case BZD_RECORD_BATCH: /* A BATCH only marks the start of the records that follow. */
         return BLITZDB_OK;
     case BZD_RECORD_FLUSH:
     case BZD_RECORD_WIDE_FLUSH:
@@ -300,7 +302,7 @@ static blitzdb_status apply_any(struct bzd_store *store, const struct bzd_record
         return attach(store, record);
     case BZD_RECORD_ATTACH_TAIL:
         return attach_tail(store, record);
-    case BZD_RECORD_JOIN: /* A follower has replaced every valid one with its records (apply_large.h). */
+    case BZD_RECORD_JOIN: /* A follower expands a valid JOIN before it gets here (apply_large.h). */
         return BLITZDB_CORRUPT;
     default:
         return apply_to_key(store, record, NULL, locks);

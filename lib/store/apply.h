@@ -15,8 +15,8 @@
  */
 blitzdb_status bzd_store_apply(struct bzd_store *store, const struct bzd_record *record);
 /**
- * Applies a record while the caller has locked every shard for writing. The caller frees what the heap has
- * dropped and what a flush has detached.
+ * Applies a record while the caller has locked every shard for writing. The caller frees the heap's dropped
+ * nodes (bzd_heap_collect()) and the tables that a flush has detached (flush.h).
  */
 blitzdb_status bzd_store_apply_locked(struct bzd_store *store, const struct bzd_record *record);
 /**

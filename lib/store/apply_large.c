@@ -8,7 +8,10 @@ bool bzd_record_is_large(const struct bzd_record *record) {
     return bzd_edit_decode(&edits, &edit) && edit.count >= BZD_SLOW_CUT_ELEMENTS;
 }
 
-/** Stores `after` under a key that still holds `before`. The key's shard is locked. */
+/**
+ * Stores the edited collection `states[1]` under the key, if the key still holds `states[0]`. Returns false
+ * if it does not, or if there is no memory. The key's shard is locked for writing.
+ */
 static bool replace(struct bzd_shard *shard, uint64_t hash, const struct bzd_record *edit,
                     const struct bzd_value states[2]) {
     const bzd_ref old_ref = bzd_table_find(bzd_shard_table(shard, edit->keyspace), hash, edit->key);
@@ -78,7 +81,7 @@ blitzdb_status bzd_store_join_parts(struct bzd_store *store, const struct bzd_re
         bzd_value_at(list, rank, &decoded);
         status = bzd_buffer_append(records, decoded.element.data, decoded.element.size);
     }
-    /* A snapshot that begins holds all locks while it reads the list of parts. */
+    /* A starting snapshot reads the list of parts with all shards locked, so one shard's lock excludes it. */
     bzd_rwlock_read_acquire(&store->shards->lock);
     bzd_store_drop_parts(store, link);
     bzd_rwlock_read_release(&store->shards->lock);

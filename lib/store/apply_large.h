@@ -19,8 +19,9 @@ bool bzd_record_is_large(const struct bzd_record *record);
 bool bzd_store_apply_to_copy(struct bzd_store *store, const struct bzd_record *edit);
 
 /**
- * Appends the bytes in the parts of a JOIN record to `records`, and drops the parts. Returns NO_MEMORY, or
- * CORRUPT if parts are missing. The caller validates the records.
+ * Reassembles a change that was logged as several PART records and a final JOIN record. It appends the
+ * contents of the parts to `records`, and frees the parts. Returns NO_MEMORY, or CORRUPT if parts are
+ * missing. The caller validates the records.
  */
 blitzdb_status bzd_store_join_parts(struct bzd_store *store, const struct bzd_record *join,
                                     struct bzd_buffer *records);

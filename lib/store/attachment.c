@@ -27,7 +27,10 @@ struct bzd_attachment *bzd_attachment_create(const blitzdb_env *env, const struc
     return create_with_room(env, record, record->value.size);
 }
 
-/** Returns the link of the tree that points to the attachment with this name, or the empty link for it. */
+/**
+ * Returns the link of the tree that points to the attachment with this name, or else the NULL link at which
+ * such an attachment would be inserted.
+ */
 static struct bzd_attachment **locate(struct bzd_attachments *all, struct bzd_slice name) {
     struct bzd_attachment **link = &all->root;
     for (uint32_t path = bzd_crc32c(0, name.data, name.size);

@@ -23,7 +23,7 @@ struct bzd_attachment {
 /** A zeroed set is empty. */
 struct bzd_attachments {
     struct bzd_attachment *first, *last, *root;
-    /** ::BLITZDB_ATTACHMENT_KEEP_EXPIRED exists. This field may be read without a lock. */
+    /** True if ::BLITZDB_ATTACHMENT_KEEP_EXPIRED is among the attachments. It may be read without a lock. */
     _Atomic bool keeps_expired;
 };
 
@@ -41,8 +41,9 @@ void bzd_attachment_put(const blitzdb_env *env, struct bzd_attachments *all,
                         struct bzd_attachment *attachment);
 
 /**
- * Finds the attachment of an ATTACH_TAIL record, and makes room for the record's bytes. It may return
- * OUT_OF_RANGE or NO_MEMORY.
+ * Finds the attachment whose end an ATTACH_TAIL record replaces, and makes room for the record's bytes.
+ * Returns OUT_OF_RANGE if the attachment is missing or shorter than the record's offset. It may return
+ * NO_MEMORY.
  */
 blitzdb_status bzd_attachment_reserve_tail(const blitzdb_env *env, struct bzd_attachments *all,
                                            const struct bzd_record *tail,

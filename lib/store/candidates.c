@@ -6,11 +6,11 @@
 enum {
     VOTES_MASK = 0x1FF,
     IS_HOT = 0x200,
-    IS_DEFERRED = 0x400, /* With IS_HOT, it marks a counter that has no hot key, but is displaced like one. */
+    IS_DEFERRED = 0x400, /* With IS_HOT: no key is hot, but deferred keys wait for the counter's reset. */
     NAME_MASK = 0xFF0000,
     LEAD_WHEN_HOT = 6, /* With a smaller lead, uniform reads would make many keys hot by chance. */
-    /* A hot key gets no more votes, because it is plain. It starts with these instead. They are many, because
-     * compressing and restoring a value costs far more than reading the compressed one. */
+    /* A hot key gets no more votes, because its value is plain, so it starts with this many. The number is
+     * high, because compressing and restoring a value costs far more than reading the compressed one. */
     VOTES_OF_HOT = VOTES_MASK,
 };
 
@@ -68,7 +68,10 @@ static unsigned name_of(uint64_t hash) {
     return (unsigned)(hash >> 16) & NAME_MASK;
 }
 
-/** Replaces the key of a counter. Returns true if that key was hot, and is pending now. */
+/**
+ * Overwrites a vote counter with `replacement`. If the counter was marked hot, this makes all keys that share
+ * the counter pending, and returns true.
+ */
 static bool displace(struct bzd_candidates *candidates, size_t counter, unsigned replacement) {
     _Atomic uint32_t *votes = &candidates->votes[counter];
     const bool was_hot = (atomic_load_explicit(votes, memory_order_relaxed) & IS_HOT) != 0;

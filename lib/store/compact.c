@@ -4,13 +4,13 @@
 #include "memory/arena_class.h"
 #include "store/run_entries.h"
 
-/* Work is measured in bytes that could be moved in the same time. */
+/* The unit of these costs is the time that it takes to move one byte. */
 enum { COST_BUCKET = 16, COST_ENTRY = 256, COST_PAGE = 1024 };
 enum { RUNS_PER_PIECE = 4 }; /* the number of evacuated runs of entries that one piece of a pass empties */
 enum { COLLECTS_MAX = 2, SLACK_MIN = 512 * 1024 };
 /*
- * A pass reads every key, and writers keep creating slack. So while there are writes, compaction rests for
- * one round per this many pieces of the last pass.
+ * A pass reads every key, and writers keep creating unused memory. So while there are writes, compaction
+ * skips one round of maintenance for every PIECES_PER_REST pieces that the last pass took.
  */
 enum { PIECES_PER_REST = 64 };
 
@@ -21,7 +21,10 @@ struct piece {
     size_t cost;
 };
 
-/** Moves the blob of a large string, if that helps. Lack of memory is harmless. */
+/**
+ * Moves the blob of a large string if its arena asks for that. Returns false if the piece has used up its
+ * budget. If the allocation fails, the blob stays where it is.
+ */
 static bool tidy_string(struct piece *piece, uint8_t *block) {
     const struct bzd_home home = piece->shard->home;
     struct bzd_string_blob *blob = bzd_entry_blob(block);
@@ -61,7 +64,9 @@ static bool tidy_value(struct piece *piece, bzd_ref ref) {
     return at->tree == BZD_TREES_MAX;
 }
 
-/** Works like tidy_value(), but skips a guarded value while a query may be reading it. */
+/**
+ * Works like tidy_value(), but skips a value that a secondary index covers while a query may be reading it.
+ */
 static bool tidy_unread(struct piece *piece, bzd_ref ref) {
     struct bzd_guard *guard = bzd_shard_guard(piece->shard);
     if (guard == NULL || !bzd_shard_guards(piece->shard, ref))
@@ -131,7 +136,7 @@ static bool tidy_shard(struct piece *piece) {
     return at->partition == NULL;
 }
 
-/** Returns the unused memory of those arenas that are too small to be drained. */
+/** Returns the held but unused bytes of the heap's arenas for which bzd_arena_wants_tidying() is true. */
 static uint64_t slack_of(const struct bzd_heap *heap) {
     uint64_t bytes = 0;
     for (const struct bzd_arena *arena = heap->arenas; arena < heap->arenas + BZD_HEAP_ARENAS; arena++) {

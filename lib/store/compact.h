@@ -5,9 +5,10 @@
  *
  * When an arena of the heap holds much more memory than is used, a *pass* goes through all collections, and
  * moves a few pages each time it holds a shard's lock. Pages that it misses because the data changes
- * meanwhile are left for a later pass. Shared pages are never moved. Under a memory limit, a pass may first
- * empty the evacuated runs of entries. It finds those entries in the runs themselves (run_entries.h), so
- * other keys cost nothing.
+ * meanwhile are left for a later pass. One such step is a *piece*. Shared pages are never moved. Under a
+ * memory limit, a pass may first move the entries out of the *runs* (groups of equal-sized blocks) that an
+ * arena has marked for evacuation. It finds those entries in the runs themselves (run_entries.h), so other
+ * keys cost nothing.
  */
 #ifndef BZD_COMPACT_H
 #define BZD_COMPACT_H
@@ -19,7 +20,7 @@ struct bzd_compaction {
     _Atomic bool is_taken; /**< Only the thread that sets this flag uses the other fields. */
     _Atomic bool has_more; /**< the last result of bzd_compact() */
     bool is_passing;
-    bool moves_entries; /**< The pass also moves entries out of evacuated runs. */
+    bool moves_entries; /**< The pass also empties the runs that arenas have marked for evacuation. */
     bool skips_values;  /**< The pass leaves collections and large strings where they are. */
     unsigned arena;     /**< the arena of entries whose runs are being emptied */
     bzd_ref run;        /**< the run of that arena that was emptied last, or 0 */
@@ -30,15 +31,16 @@ struct bzd_compaction {
     uint32_t entries_done; /**< the entries of that bucket that are finished */
     unsigned tree;         /**< the current tree of the next entry */
     uint64_t rank;         /**< the next rank in that tree */
-    uint64_t slack_bytes;  /**< the least memory that was held but unused since the last pass */
-    /** The pieces of the current pass. After the pass, the pieces for which compaction has yet to rest. */
+    uint64_t slack_bytes;  /**< the minimum of held but unused memory since the last pass */
+    /** During a pass, this counts the pieces done. Afterwards it counts down to delay the next pass. */
     uint32_t pieces;
     uint64_t writes; /**< the store's count of writes when it was last read */
 };
 
 /**
  * Works for about a quarter of a millisecond, and returns true if there is more to do. The caller holds no
- * lock. A pass begins only if `is_quiet`, which means that no other data is about to be removed.
+ * lock. A pass begins only if `is_quiet` is true, by which the caller says that no other data is about to be
+ * removed.
  */
 bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, bool is_quiet);
 

@@ -2,7 +2,7 @@
 
 #include "types/plain.h"
 
-/** Writes the edits that build a plain document into the buffer. */
+/** Serializes an uncompressed JSON document into `value->buffer`, as the edits that would build it. */
 static bool read_document(struct bzd_compressible *value, const struct bzd_shard *shard,
                           const struct bzd_entry *entry) {
     struct bzd_value document;

@@ -2,7 +2,8 @@
  * @file
  * @brief Converts one entry of a shard between its plain and its compressed form.
  *
- * A conversion is not a change. It is not logged, and neither watchers nor read views notice it.
+ * A conversion does not count as a write of the key. It is not logged, and neither watchers nor read views
+ * notice it.
  */
 #ifndef BZD_COMPRESSIBLE_H
 #define BZD_COMPRESSIBLE_H
@@ -18,13 +19,14 @@ struct bzd_compressible {
 };
 
 /**
- * Gets the plain bytes of an entry in either form. Returns false if its type or size is not compressed, if an
- * index covers it, or if there is no memory. The shard is locked.
+ * Fills `value` with the uncompressed bytes of an entry, whether or not the entry is compressed. Returns
+ * false if values of its type or size are never compressed, if an index covers it, or if there is no memory.
+ * The shard is locked.
  */
 bool bzd_compressible_read(struct bzd_compressible *value, const struct bzd_shard *shard,
                            const struct bzd_entry *entry);
 
-/** Returns the most bytes that a codec may produce, so that compressing `size` bytes is worth it. */
+/** Returns the largest output of a codec for which compressing `size` bytes saves enough memory. */
 static inline size_t bzd_compressible_room(size_t size) {
     return size - size / 16 - BZD_COMPRESSED_HEAD - BZD_COMPRESSED_VERSION;
 }
@@ -42,15 +44,17 @@ struct bzd_compression_mode {
 
 /**
  * Replaces an entry with a compressed one, and leaves the stored bytes in `scratch`. Returns CONDITION_FAILED
- * if the value does not shrink or the codec fails, MEMORY_LIMIT if it would grow and may not, and otherwise
- * OK or NO_MEMORY. The shard is locked for writing.
+ * if the value does not shrink or the codec fails, MEMORY_LIMIT if an already compressed value would grow
+ * although `mode.may_grow` is false, and otherwise OK or NO_MEMORY. The shard is locked for writing.
  */
 blitzdb_status bzd_shard_compress(struct bzd_shard *shard, uint64_t hash, bzd_ref ref,
                                   const struct bzd_compressible *value, struct bzd_compression_mode mode,
                                   struct bzd_buffer *scratch);
 /** Replaces a compressed entry with a plain one. It may return NO_MEMORY. The shard is locked for writing. */
 blitzdb_status bzd_shard_decompress(struct bzd_shard *shard, uint64_t hash, bzd_ref *ref);
-/** Works like bzd_shard_decompress(), and counts as a use of the key. */
+/**
+ * Works like bzd_shard_decompress(), and also counts a use of the key towards making it hot (candidates.h).
+ */
 blitzdb_status bzd_shard_decompress_for_write(struct bzd_shard *shard, uint64_t hash, bzd_ref *ref);
 
 #endif

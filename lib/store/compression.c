@@ -16,15 +16,15 @@ enum {
     PIECES_PER_ROUND = 8,
     BUCKETS_PER_STEP = 8,
     CHAIN_MAX = 64, /* The hash is keyed, so no bucket has more entries in practice. */
-    /* Writers help with a stage only while it saves a byte for this much work, on average. */
+    /* Writers help with a stage only while it saves, on average, one byte for this many units of work. */
     COST_PER_SAVED_BYTE = 512,
     WASTE_BEFORE_EVICTION = 8 * COST_PER_PIECE,
     WASTE_BEFORE_REFUSAL = 64 * COST_PER_PIECE,
-    WASTE_PER_WRITE = COST_PER_PIECE / 32, /* Each write may waste this much, in case the yield has risen. */
+    WASTE_PER_WRITE = COST_PER_PIECE / 32, /* Each write is allowed this much, in case savings improved. */
     NEAR_LIMIT_SHARE = 4,
     RETRY_S = 10,
     COOLING_S = 60,
-    EDITED_BYTES_MAX = 64 << 20, /* A load keeps this much plain for further edits of the same values. */
+    EDITED_BYTES_MAX = 64 << 20, /* A load leaves this many bytes plain, as more edits may follow. */
 };
 
 /** The entries of a bucket. They are collected first, because a visit must not change the table. */
@@ -83,16 +83,18 @@ static bool is_near_limit(const struct bzd_store *store) {
 
 /**
  * Returns true if the store is above its limit, and eviction may be unable to help. Compression then
- * continues even if it has been turned off, because writes such as a rename are never refused, and make their
- * values plain.
+ * continues even if it has been turned off, because writes such as a rename are never refused for lack of
+ * memory, and decompress the values that they touch.
  */
 static bool must_compress(const struct bzd_store *store) {
     return !store->dictionaries.has_allkeys_policy && !is_below_limit(store, 0);
 }
 
 /**
- * Returns true if an entry may grow, even above the memory limit, in order to leave its old dictionary. A new
- * dictionary of the same codec has been tested to save more. Another codec has to show that during the pass.
+ * Returns true if an entry may grow, even above the memory limit, in order to move from its old dictionary to
+ * the current one. That is always allowed within one codec, because training has shown that the new
+ * dictionary saves more. After a change of codec, it is allowed only while the second stage keeps saving
+ * memory.
  */
 static bool is_migration_useful(const struct compression_piece *piece, const struct bzd_entry *entry) {
     const struct bzd_dictionaries *all = &piece->store->dictionaries;
@@ -114,7 +116,7 @@ static blitzdb_status try_to_compress(struct compression_piece *piece, uint64_t 
         .may_grow = entry->dictionary != piece->use.number &&
                     (is_migration_useful(piece, entry) || is_below_limit(piece->store, 0))};
     piece->cost += (COST_OF_CONVERSION + size) * (mode.is_thorough ? RECOMPRESSION_SLOWNESS : 1);
-    if (is_shared_value(piece->shard, entry)) { /* Nothing marks the key when the other owner has gone. */
+    if (is_shared_value(piece->shard, entry)) { /* Retry later, because unsharing does not mark the key. */
         bzd_candidates_defer(bzd_shard_partition(piece->shard, entry->keyspace)->candidates, hash);
         piece->store->dictionaries.has_shared = true;
         return BLITZDB_BUSY;
@@ -146,7 +148,10 @@ static void request_second_stage(struct compression_piece *piece, struct bzd_can
     piece->shard->compression[BZD_RECOMPRESS].has_candidates = true;
 }
 
-/** Gives an entry the current dictionary and returns true, or makes it plain if that gains nothing. */
+/**
+ * Compresses an entry with the current dictionary, and returns true on success. If the value does not shrink,
+ * this tries to make the entry plain, and returns false.
+ */
 static bool apply_dictionary(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
                              const struct bzd_entry *entry) {
     blitzdb_status status = try_to_compress(piece, hash, ref, entry);
@@ -159,14 +164,14 @@ static bool apply_dictionary(struct compression_piece *piece, uint64_t hash, bzd
     return false;
 }
 
-/** Gives an entry the form that it should have. */
+/** Compresses or decompresses an entry according to the rules in compression.h. */
 static void examine_in_first_stage(struct compression_piece *piece, struct bzd_candidates *candidates,
                                    uint64_t hash, bzd_ref ref, const struct bzd_entry *entry) {
     struct bzd_dictionaries *all = &piece->store->dictionaries;
     if (piece->use.codec.train != NULL && bzd_candidates_is_hot(candidates, hash)) {
         all->has_hot = true;
         if (entry->dictionary != 0 && try_to_decompress(piece, hash, ref, entry) != BLITZDB_OK)
-            bzd_candidates_forget(candidates, hash); /* Further uses will ask again. */
+            bzd_candidates_forget(candidates, hash); /* Further uses can make the key hot again. */
         return;
     }
     if (piece->use.codec.train != NULL && (piece->use.number == 0 || piece->use.number == entry->dictionary))
@@ -209,7 +214,10 @@ static void examine_cell(struct compression_piece *piece, const struct bzd_parti
     }
 }
 
-/** Makes the candidates of a partition suit its table. Returns false if it has none to examine. */
+/**
+ * Allocates new candidates for a partition if they are missing or no longer match the size of its table.
+ * Returns false if the partition has no key to examine.
+ */
 static bool begin_partition(struct compression_piece *piece, struct bzd_partition *partition) {
     struct bzd_shard_compression *passes = piece->shard->compression;
     const struct bzd_table *table = &partition->table;
@@ -229,7 +237,7 @@ static bool begin_partition(struct compression_piece *piece, struct bzd_partitio
            atomic_exchange(&partition->candidates->has_pending[piece->stage], false);
 }
 
-/** A piece ends early if the arena needs a region, so that the region is not faulted in under the lock. */
+/** A piece ends early if the arena needs a new region, to avoid that region's page faults under the lock. */
 static bool is_piece_over(const struct compression_piece *piece) {
     return piece->cost >= COST_PER_PIECE || bzd_arena_wants_region(piece->shard->arena);
 }
@@ -270,7 +278,7 @@ static bool has_candidates(const struct bzd_shard *shard, enum bzd_compression_s
     return shard->compression[stage].has_candidates || shard->compression[stage].is_passing;
 }
 
-/** Changes the wasted work of a stage. An update that is lost in a race does no harm. */
+/** Adds `work`, which may be negative, to a stage's `wasted_work`. An update lost in a race does no harm. */
 static void add_waste(struct bzd_dictionaries *all, enum bzd_compression_stage stage, int64_t work) {
     enum { WASTE_MAX = WASTE_BEFORE_REFUSAL + COST_PER_PIECE };
     const int64_t sum = all->wasted_work[stage] + work;
@@ -310,7 +318,10 @@ static bool do_piece(struct bzd_store *store, enum bzd_compression_stage stage, 
 
 /* -- All shards -------------------------------------------------------------------------------------- */
 
-/** Makes every key a candidate, or stops marking candidates. The caller holds the `training` mutex. */
+/**
+ * Restarts compression in all shards. If `marks` is true, every key becomes a candidate. Otherwise writers
+ * stop marking candidates. The caller holds the `training` mutex.
+ */
 static void restart_shards(struct bzd_store *store, bool marks) {
     store->dictionaries.shards_mark = marks;
     store->dictionaries.has_leftover = false;
@@ -342,7 +353,7 @@ bool bzd_compression_cool(struct bzd_store *store) {
     return true;
 }
 
-/** Returns true, and notes the time, if some seconds have passed since the time that was noted last. */
+/** Returns true, and sets `*noted_ns` to the current time, if at least `seconds` have passed since then. */
 static bool has_passed(const blitzdb_env *env, uint64_t *noted_ns, unsigned seconds) {
     const uint64_t now_ns = env->monotonic_ns(env->user);
     if (now_ns - *noted_ns < seconds * UINT64_C(1000000000))
@@ -351,7 +362,10 @@ static bool has_passed(const blitzdb_env *env, uint64_t *noted_ns, unsigned seco
     return true;
 }
 
-/** Trains and frees dictionaries, and restarts the shards if the dictionaries ask for it. */
+/**
+ * Trains a dictionary if one is due, and frees unused ones. Makes every key a candidate again if the
+ * dictionary has changed, or if `may_retry` is set and RETRY_S seconds have passed since the last retry.
+ */
 static void renew(struct bzd_store *store, bool only_urgent, bool may_retry) {
     struct bzd_dictionaries *all = &store->dictionaries;
     bool has_any;
@@ -409,7 +423,7 @@ bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes) {
     return has_more;
 }
 
-/** Trains a dictionary if that is urgent, and returns true if there is one. */
+/** Trains a dictionary if that is urgent. Returns true if the store has a current dictionary. */
 static bool prepare_dictionary(struct bzd_store *store) {
     if (must_train(store))
         renew(store, true, false);
@@ -438,8 +452,8 @@ bool bzd_compression_step(struct bzd_store *store, bool may_evict) {
 
 /**
  * Compresses all candidates, and recompresses while the store is above `goal_bytes`. Values that do not
- * shrink with a new dictionary are made plain, so that the old dictionary can be freed. It would count
- * against the limit.
+ * shrink with a new dictionary are made plain, so that the old dictionary can be freed. Otherwise the old
+ * dictionary would keep counting against the memory limit.
  */
 static void compress_all(struct bzd_store *store, uint64_t goal_bytes) {
     bool has_worked = false;

@@ -29,36 +29,42 @@ static inline bool bzd_compression_is_active(const struct bzd_store *store) {
 /** Returns true if a dictionary must be trained or candidates are left. It takes no lock. */
 bool bzd_compression_has_work(const struct bzd_store *store);
 
-/** Returns true if the last round of maintenance left work undone, and the memory limit is not near. */
+/**
+ * Returns true if the last round of maintenance left compression work undone and was not near the memory
+ * limit.
+ */
 static inline bool bzd_compression_has_backlog(const struct bzd_store *store) {
     return bzd_compression_is_active(store) && store->dictionaries.has_backlog;
 }
 
 /**
  * Does a round of maintenance, and returns true if there is more to do. It decompresses values only while
- * the claimed bytes of the store stay below `ceiling_bytes`.
+ * bzd_store_claimed_bytes() stays below `ceiling_bytes`.
  */
 bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes);
 /**
- * Compresses one piece for a write that has no room. Returns false if nothing is left, or if the recent
- * pieces have saved too little. A write that may evict gives up sooner, spares hot values, and recompresses
- * nothing.
+ * Does one piece of compression for a write that would exceed the memory limit. Returns false if nothing is
+ * left, or if the recent pieces have saved too little. With `may_evict`, the write can evict keys instead, so
+ * this gives up sooner, leaves hot values plain, and recompresses nothing.
  */
 bool bzd_compression_step(struct bzd_store *store, bool may_evict);
 /**
- * Compresses all candidates that are left, as a load must do before it reads more. It recompresses as many
- * values as the memory limit requires. While the load replays edits and memory is plentiful, it does so only
- * now and then, because the next edit would decompress the same value again.
+ * Compresses all remaining candidates. Code that loads a snapshot or replays the log calls this before it
+ * reads more data. It also recompresses as many values as the memory limit requires. While edits are being
+ * replayed and memory is plentiful, most calls do nothing, because the next edit would decompress the same
+ * value again.
  */
 void bzd_compression_catch_up(struct bzd_store *store);
 
-/** Catches up at the end of a load, when no more edits follow. */
+/** Compresses all remaining candidates at the end of a load, when no more edits follow. */
 static inline void bzd_compression_end_load(struct bzd_store *store) {
     store->dictionaries.has_edits = false;
     bzd_compression_catch_up(store);
 }
 
-/** Lets the hot values be compressed too, and returns true if there were any. */
+/**
+ * Resets all hot keys (candidates.h) so that their values are compressed too. Returns true if any was hot.
+ */
 bool bzd_compression_cool(struct bzd_store *store);
 
 /** The entries that an index is about to cover. */
@@ -69,8 +75,9 @@ struct bzd_coverage {
 };
 
 /**
- * Decompresses the covered entries in some buckets of a shard, and advances a cursor that begins and ends at
- * 0. It may return NO_MEMORY. The caller has locked the shard for writing.
+ * Decompresses the entries that `coverage` selects in the next few buckets of a shard. Set `*cursor` to 0 for
+ * the first call, and call again until it is 0 again, which means that all buckets have been visited. Returns
+ * OK or NO_MEMORY. The caller has locked the shard for writing.
  */
 blitzdb_status bzd_compression_decompress_covered(struct bzd_shard *shard,
                                                   const struct bzd_coverage *coverage, uint64_t *cursor);

@@ -71,8 +71,9 @@ static void resize(struct bzd_deadlines *index, const blitzdb_env *env, uint32_t
 
 void bzd_deadlines_fit(struct bzd_deadlines *index, const blitzdb_env *env, uint32_t bucket_count) {
     uint32_t count = ranges_for(bucket_count);
-    /* The nodes are kept until enough deadlines have shared the cost of allocating them. Otherwise a single
-     * short-lived key in a large table would pay for the whole index each time it is set. */
+    /* An empty index keeps its nodes until enough deadlines have been added to amortize their allocation.
+     * Otherwise each write of a single short-lived key in a large table would allocate and free the whole
+     * index. */
     bool is_paid_for = index->additions >= index->range_count / 8;
     if (bzd_deadlines_earliest(index) == BZD_NEVER && (is_paid_for || count != index->range_count))
         bzd_deadlines_deinit(index, env);

@@ -28,8 +28,8 @@ struct bzd_deadlines {
     int64_t *nodes;       /**< 2 * `range_count` times, of which the first is unused */
     int64_t single[2];    /**< the nodes while there is one range */
     uint32_t range_count; /**< a power of two, and at most the number of buckets unless it is 1 */
-    uint32_t unchecked;   /**< This many ranges at the end have inherited their times from larger ranges. */
-    uint32_t additions;   /**< Counts deadlines since the nodes were allocated, up to `range_count`. */
+    uint32_t unchecked;   /**< This many ranges at the end got their times from a resize, not a visit. */
+    uint32_t additions;   /**< the deadlines added since `nodes` was allocated, at most `range_count` */
 };
 
 /** Makes an empty index, which holds no memory. It must not be copied afterwards. */
@@ -75,7 +75,8 @@ uint32_t bzd_deadlines_find(const struct bzd_deadlines *index, uint32_t from, in
 uint32_t bzd_deadlines_find_earliest(const struct bzd_deadlines *index);
 /**
  * Takes the next range whose time was inherited when the index grew, and returns false if there is none. The
- * caller should visit it soon. Otherwise one early deadline would have the whole table read when it is due.
+ * caller should visit it soon. Otherwise many ranges would share one early time, and all of them would have
+ * to be read when that time is due.
  */
 bool bzd_deadlines_take_unchecked(struct bzd_deadlines *index, uint32_t *range_out);
 

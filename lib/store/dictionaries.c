@@ -10,7 +10,7 @@ blitzdb_status bzd_dictionaries_init(struct bzd_dictionaries *all) {
     return status;
 }
 
-/** Frees the dictionary in a slot, if there is one, and returns its memory. */
+/** Frees the dictionary in a slot, if there is one, and returns the bytes freed. */
 static uint64_t destroy_slot(struct bzd_dictionary *slot) {
     if (slot->handle == NULL)
         return 0;
@@ -46,7 +46,8 @@ void bzd_dictionaries_set_codec(struct bzd_dictionaries *all, const blitzdb_code
     if (memcmp(&wanted, &all->codec, sizeof wanted) != 0) {
         all->codec = wanted;
         all->codec_changes++;
-        /* If each change needed a new dictionary, a few quick changes would use up the slots. */
+        /* Reuse a remaining dictionary of this codec. Otherwise a few quick changes would use up the slots.
+         */
         all->current = most_used_dictionary(all, &wanted);
         all->urgent_bytes = 0;
         all->is_active = true;

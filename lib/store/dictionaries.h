@@ -21,9 +21,9 @@ struct bzd_dictionaries {
     struct bzd_dictionary slots[BZD_ENTRY_DICTIONARIES];
     uint32_t users[BZD_ENTRY_DICTIONARIES]; /**< the threads that compress with each dictionary */
     /* changed under `mutex`, and read without it */
-    _Atomic unsigned current; /**< the number of the current dictionary from 1 on, or 0 */
+    _Atomic unsigned current; /**< the current dictionary's index in `slots` plus 1, or 0 if there is none */
     _Atomic bool is_active;   /**< There is a codec or a dictionary, or the shards still mark candidates. */
-    /** Training cannot wait for maintenance once the data has this many bytes. */
+    /** Once the data has this many bytes, a dictionary is trained at once instead of during maintenance. */
     _Atomic uint64_t urgent_bytes;
     /* guarded by `training`, which is taken before any other lock */
     struct bzd_mutex training;
@@ -36,17 +36,20 @@ struct bzd_dictionaries {
     uint64_t cooled_ns, retried_ns;
     /* atomic */
     /**
-     * The number of indexes whose values are being decompressed. No compressed entry is made meanwhile, not
-     * even by a transaction that resumes after a pause, because its bucket may already have been visited.
+     * The number of secondary indexes that are being created, for which values are being decompressed. No
+     * compressed entry is made meanwhile, not even by a transaction that resumes after a pause, because its
+     * bucket may already have been visited.
      */
     _Atomic uint32_t holds;
     _Atomic uint32_t next_shard;
     _Atomic uint64_t work_done;   /**< about the bytes that were converted since memory was last compacted */
     _Atomic uint64_t limit_bytes; /**< the memory limit of the database, or 0 */
-    _Atomic uint64_t load_excess_bytes; /**< A load trains again this far above the limit. */
-    _Atomic uint64_t caught_up_bytes;   /**< the claimed bytes after a load last compressed all values */
-    _Atomic uint64_t adopted_bytes;     /**< the memory of a new dictionary, until eviction has seen it */
-    /** The recent work of each stage that has not been made up for by saved bytes. */
+    _Atomic uint64_t load_excess_bytes; /**< A load retrains once it exceeds the limit by this much. */
+    _Atomic uint64_t caught_up_bytes;   /**< bzd_store_claimed_bytes() after a load last caught up */
+    _Atomic uint64_t adopted_bytes;     /**< a new dictionary's bytes, until eviction accounts for them */
+    /**
+     * For each stage, the recent work in excess of what the saved bytes justify (see COST_PER_SAVED_BYTE).
+     */
     _Atomic uint32_t wasted_work[BZD_COMPRESSION_STAGES];
     /** The eviction policy may choose keys without an expiry too. */
     _Atomic bool has_allkeys_policy;
@@ -55,7 +58,7 @@ struct bzd_dictionaries {
     _Atomic bool is_migrating; /**< The second stage has met an old dictionary since the last round. */
     _Atomic bool needs_room;   /**< A write has been refused for memory since the last training. */
     _Atomic bool has_hot;      /**< A key has been kept plain since the votes were last dropped. */
-    _Atomic bool has_shared;   /**< A shared value has been left plain since the last periodic cooling. */
+    _Atomic bool has_shared;   /**< A shared value was left plain since the last periodic reset of votes. */
     _Atomic bool has_edits;    /**< A replayed edit has made a value plain since a load last caught up. */
 };
 
@@ -78,8 +81,9 @@ struct bzd_dictionary_use {
 };
 
 /**
- * Keeps the current dictionary alive until bzd_dictionaries_release(). With `even_if_off`, it takes a
- * remaining dictionary and its codec if compression is off, and sets `has_leftover`.
+ * Keeps the current dictionary alive until bzd_dictionaries_release(). With `even_if_off`, if compression is
+ * off, it selects the remaining dictionary with the most values and that dictionary's codec, and sets
+ * `has_leftover`.
  */
 void bzd_dictionaries_acquire(struct bzd_dictionaries *all, bool even_if_off,
                               struct bzd_dictionary_use *use_out);
@@ -91,7 +95,10 @@ void bzd_dictionaries_release(struct bzd_dictionaries *all, const struct bzd_dic
  */
 bool bzd_dictionaries_adopt(struct bzd_dictionaries *all, const struct bzd_dictionary_use *use, void *handle,
                             size_t memory_bytes);
-/** Frees the dictionaries that nothing uses, and returns their memory. Sets `any_out` if any is left. */
+/**
+ * Frees the dictionaries that nothing uses, and returns the bytes freed. Sets `*any_out` to whether any
+ * dictionary is left.
+ */
 uint64_t bzd_dictionaries_collect(struct bzd_dictionaries *all, bool *any_out);
 
 #endif

@@ -7,15 +7,16 @@ enum {
     SUFFICIENT_SAMPLE_BYTES = 256 << 10,
     SAMPLE_BUCKETS = 1024,       /* in all shards together */
     SAMPLED_VALUE_MAX = 8 << 10, /* A dictionary helps only at the start of a longer value. */
-    TEST_SHARE = 8,              /* This part of the sample is not trained on, and rates the dictionaries. */
-    GAIN_SHARE = 24,             /* A dictionary must gain this part over the current one, or over none. */
-    /* This part is enough once the keys have grown by a quarter, which is too rare to cause much work. */
+    TEST_SHARE = 8,              /* One value in this many is not trained on, but tests dictionaries. */
+    GAIN_SHARE = 24,             /* A new dictionary must save 1/GAIN_SHARE over the current state. */
+    /* Once the number of keys has grown by a quarter, a saving of one part in this many is enough. Such
+     * growth is rare, so it causes few changes of the dictionary. */
     GAIN_SHARE_AFTER_GROWTH = 128,
     CHANGED_SHARE = 8,
     LOAD_GROWTH_SHARE = 64, /* See has_missed_end_of_load(). */
 };
 
-/* The pause between two trainings doubles whenever a training has brought nothing. */
+/* The pause between two trainings doubles whenever a training leaves the current dictionary unchanged. */
 #define PAUSE_MIN_NS UINT64_C(1000000000)
 #define PAUSE_MAX_NS (64 * PAUSE_MIN_NS)
 
@@ -88,8 +89,8 @@ static bool has_missed_end_of_load(const struct bzd_dictionaries *all, uint64_t 
 }
 
 /**
- * Returns the part that a new dictionary must gain over the current one. It falls as keys are added, because
- * a dictionary that was trained during a load has not seen the rest of the data.
+ * Returns N such that a new dictionary must save 1/N more than the current one. The required saving falls as
+ * keys are added, because a dictionary that was trained during a load has not seen the rest of the data.
  */
 static unsigned required_gain_share(const struct bzd_dictionaries *all, uint64_t keys) {
     const uint64_t adopted_keys = all->adopted_keys, added = keys > adopted_keys ? keys - adopted_keys : 0;
@@ -110,7 +111,7 @@ static bool train_on(struct bzd_store *store, struct training_sample *sample,
     void *trained = use->codec.train(use->codec.user, sample->bytes.data, (const void *)sample->sizes.data,
                                      tested, &memory_bytes);
     void *current = use->number != 0 ? all->slots[use->number - 1].handle : NULL;
-    /* The fast compression misses much of the difference between two dictionaries. */
+    /* Compare two dictionaries in the slow mode, because the fast mode hides much of their difference. */
     const bool is_thorough = current != NULL;
     const uint64_t before = rate(sample, tested, &use->codec, current, is_thorough);
     if (gains(rate(sample, tested, &use->codec, trained, is_thorough), before,
@@ -180,7 +181,8 @@ bool bzd_dictionary_train_if_due(struct bzd_store *store, bool only_urgent) {
     else if (all->pause_ns < PAUSE_MAX_NS)
         all->pause_ns *= 2;
     bzd_mutex_acquire(&all->mutex);
-    /* Data that is being loaded must get as good a dictionary as it had before, or it may not fit. */
+    /* After a small sample, train again as soon as the data has doubled. Data that is being loaded needs as
+     * good a dictionary as it had when it was saved, or it may not fit within the memory limit. */
     if (use.codec_changes == all->codec_changes)
         all->urgent_bytes = is_full && bytes >= SAMPLE_BYTES / 2 ? UINT64_MAX : 2 * bytes + 1;
     bzd_mutex_release(&all->mutex);

@@ -61,7 +61,7 @@ static uint64_t heap_bytes(const struct bzd_store *store) {
     return bytes;
 }
 
-/** Returns what a view keeps for a partition if it still reads that partition's table, and otherwise NULL. */
+/** Returns a view's state for a partition if the view still needs that partition's table, or else NULL. */
 static struct bzd_view_partition *reader_of(const struct bzd_read_view *view,
                                             const struct bzd_partition *partition, uint32_t shard) {
     if (partition == NULL || bzd_read_view_status(view) != BLITZDB_OK)
@@ -161,7 +161,7 @@ static void remove_each(struct bzd_store *store, struct bzd_shard *shard, struct
 
 /**
  * Returns true if even a few keys may take long to free, because the heap holds much data. While a read view
- * is open they are removed anyway, because the view can then count their size exactly.
+ * is open the keys are removed one by one anyway, because the view can then count their size exactly.
  */
 static bool has_large_values(const struct bzd_store *store) {
     return store->views == NULL && heap_bytes(store) > BYTES_PER_PIECE;
@@ -252,7 +252,7 @@ static uint64_t free_buckets(struct bzd_store *store, struct bzd_detached *detac
     return freeing.bytes;
 }
 
-/** Frees what is left after the last piece, and returns the bytes that were counted for it. */
+/** Frees a detached table or tree whose contents have all been freed, and returns its `counted_bytes`. */
 static uint64_t free_rest(struct bzd_store *store, struct bzd_detached *detached) {
     const uint64_t bytes = detached->counted_bytes;
     if (detached->free_tree == NULL) {
@@ -261,7 +261,7 @@ static uint64_t free_rest(struct bzd_store *store, struct bzd_detached *detached
         bzd_table_deinit(&detached->table);
     }
     bzd_free(store->env, detached);
-    bzd_heap_free_spares(&store->heap, false); /* The large values have become spares. */
+    bzd_heap_free_spares(&store->heap, false); /* The heap has kept freed large values for reuse. */
     store->table_claim -= bytes;
     store->detached.table_bytes -= bytes;
     store->detached.table_count--;

@@ -6,8 +6,8 @@
  * the keys invisible. Afterwards any thread frees the detached tables and their entries, in short pieces and
  * without the lock of any shard. Their memory counts towards the limit until then.
  *
- * A few small keys are simply removed one by one. So are the keys of a table for which the allocator refuses
- * the note that detaches it, so a flush cannot fail.
+ * A few small keys are simply removed one by one. So are the keys of a table, if the small structure that
+ * would hold the detached table cannot be allocated, so a flush cannot fail.
  */
 #ifndef BZD_FLUSH_H
 #define BZD_FLUSH_H
@@ -25,16 +25,22 @@ typedef uint64_t (*bzd_free_tree_fn)(struct bzd_store *store, uint64_t root);
 
 /**
  * Queues a tree of an index or of ordered keys to be freed like a detached table. Until then its `bytes`
- * count as bytes of tables. Returns false if there is no memory, and the tree then stays the caller's.
+ * count as bytes of tables. Returns false if there is no memory, and the caller then still owns the tree.
  */
 bool bzd_flush_detach_tree(struct bzd_store *store, bzd_free_tree_fn free_piece, uint64_t root,
                            uint64_t bytes);
 
 /** Moves the detached tables of one list to the end of another. */
 void bzd_flush_splice(struct bzd_detached_list *to, struct bzd_detached_list *from);
-/** Queues a detached table to be freed, unless a read view still keeps it. Each such view calls this too. */
+/**
+ * Drops one reference to a detached table, and queues the table to be freed if that was the last. The flush
+ * holds one reference, and so does each read view that still needs the table.
+ */
 void bzd_flush_release(struct bzd_store *store, struct bzd_detached *detached);
-/** Releases the tables of a list, and empties the list. No query reads their entries any more. */
+/**
+ * Calls bzd_flush_release() for each table of a list, and empties the list. No query may still be reading the
+ * entries of these tables.
+ */
 void bzd_flush_enqueue(struct bzd_store *store, struct bzd_detached_list *tables);
 
 /** Returns true if detached tables wait to be freed. It needs no lock. */
@@ -44,8 +50,10 @@ static inline bool bzd_flush_is_pending(const struct bzd_store *store) {
 
 /** Frees about a hundred detached entries and returns their bytes, or 0 if it has found no work. */
 uint64_t bzd_flush_free_piece(struct bzd_store *store);
-/** Works like bzd_flush_free_piece(), but waits for its turn if other threads are freeing all remaining
- * tables. */
+/**
+ * Works like bzd_flush_free_piece(), but if other threads are working on all remaining tables, it waits until
+ * a table is available or none is left.
+ */
 uint64_t bzd_flush_await_piece(struct bzd_store *store);
 /** Frees detached tables until none is left, and waits for those that other threads are freeing. */
 void bzd_flush_free_all(struct bzd_store *store);

@@ -40,8 +40,8 @@ struct bzd_observer {
      */
     void (*flush)(struct bzd_observer *observer, unsigned keyspace);
     /**
-     * For each stored keyspace, true if the observer has found that nothing there can expire. A deadline of
-     * an element clears the flag.
+     * For each stored keyspace, true if the observer has found that nothing there can expire. A shard clears
+     * all these flags when it first gets an element with an expiry.
      */
     _Atomic bool has_no_deadlines[BLITZDB_KEYSPACES_MAX];
 };
@@ -49,7 +49,7 @@ struct bzd_observer {
 /** What the store must do with an entry that is being replaced or removed. */
 enum bzd_disposal {
     BZD_DISPOSAL_FREE,
-    BZD_DISPOSAL_RETIRE, /**< A query may be reading the old entry, so it must be retired. */
+    BZD_DISPOSAL_RETIRE, /**< A query may be reading the old entry, so pass it to the guard's `retire`. */
     /** The old entry stays in the table, and has exchanged its bytes with the new entry. */
     BZD_DISPOSAL_EXCHANGED,
 };
@@ -61,10 +61,14 @@ enum bzd_disposal {
 struct bzd_guard {
     /**
      * Returns true if the guard covers a value of this ::blitzdb_type under the key. With type 0, it returns
-     * true if a value of any type might have a unique field.
+     * true if an index with a unique field might cover the key, whatever its type.
      */
     bool (*covers)(const struct bzd_guard *guard, unsigned keyspace, struct bzd_slice key, unsigned type);
-    /** Reports that one entry replaces another. One of the two references may be 0. */
+    /**
+     * Reports that one entry replaces another, and returns what to do with the old entry. `old_ref` is 0 for
+     * a new key, and `new_ref` is 0 for a removed key. BZD_DISPOSAL_EXCHANGED is returned only if
+     * `may_exchange`.
+     */
     enum bzd_disposal (*change)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
                                 bzd_ref new_ref, bool may_exchange);
     /**
@@ -77,14 +81,20 @@ struct bzd_guard {
     void (*retire)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bzd_ref new_ref);
     /** Works like the `flush` of an observer of keys. */
     void (*flush)(struct bzd_guard *guard, unsigned keyspace);
-    /** Takes over the tables of a list if their entries, which take `entry_bytes`, are still being read. */
+    /**
+     * Takes ownership of the detached tables in a list if a query may still be reading their entries.
+     * `entry_bytes` is the total size of those entries.
+     */
     void (*retire_tables)(struct bzd_guard *guard, struct bzd_detached_list *tables, uint64_t entry_bytes);
     /**
-     * Checks whether a transaction may be published. It may set the `held_guard` of the transaction or its
-     * section.
+     * Checks that a transaction violates no unique index, before its changes become visible. If this takes
+     * the guard's mutex, it sets the `held_guard` of the transaction or its section.
      */
     blitzdb_status (*admit)(struct bzd_guard *guard, struct bzd_txn *txn);
-    /** Wakes the writers that have waited for a held guard. No shard is locked. */
+    /**
+     * Unlocks the mutex that `admit` took when it set a `held_guard`, so that waiting writers can proceed. No
+     * shard is locked.
+     */
     void (*release)(struct bzd_guard *guard);
     /** Does a round of maintenance, and returns true if there is more to do. No shard is locked. */
     bool (*work)(struct bzd_guard *guard);
@@ -99,7 +109,7 @@ struct bzd_observers {
     struct bzd_guard *guard;
     /* For each stored keyspace, these flags say whether `order` and `guard` observe it. */
     _Atomic bool
-        is_ordered[BLITZDB_KEYSPACES_MAX]; /**< It may change at any time, before the shards are scanned. */
+        is_ordered[BLITZDB_KEYSPACES_MAX]; /**< It may be set without shard locks, before they are scanned. */
     bool is_guarded[BLITZDB_KEYSPACES_MAX];
 };
 

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Tells the program's callback of keys that are created, or that are removed without a call that asks
- * for it.
+ * @brief Notifies the application's callback when a key is created or evicted, or when a key or hash fields
+ * expire.
  *
  * Every shard stores the callback. It is called under the shard's write lock, just before the change that it
  * reports, so it receives the events of a key in the order of its changes.
@@ -21,8 +21,9 @@ void bzd_key_events_tell(const struct bzd_store *store, const struct bzd_shard *
                          unsigned stored_keyspace, struct bzd_slice key, unsigned event);
 
 /**
- * Replaces the callback, or removes it. `locked` says that the caller has locked every shard for writing.
- * When this returns, the previous callback is not running and will not be called again.
+ * Replaces the callback, or removes it. If `locked` is true, the caller has locked every shard for writing.
+ * Otherwise this locks each shard in turn. When this returns, the previous callback is not running and will
+ * not be called again.
  */
 void bzd_key_events_choose(struct bzd_store *store, blitzdb_key_fn key_fn, void *user, bool locked);
 

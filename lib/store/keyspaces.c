@@ -30,7 +30,7 @@ struct bzd_keyspace *bzd_keyspaces_create(struct bzd_keyspaces *keyspaces, unsig
         continue;
     if (atomic_compare_exchange_strong(&keyspaces->all[stored], &present, created))
         return created;
-    bzd_free(keyspaces->env, created); /* A writer in another shard was faster. */
+    bzd_free(keyspaces->env, created); /* A writer in another shard has created it first. */
     return present;
 }
 

@@ -1,11 +1,12 @@
 /**
  * @file
- * @brief The keyspaces of a store: where their partitions are, and which one a user's number means.
+ * @brief The keyspaces of a store: where their partitions are, and how users' keyspace numbers map to them.
  *
- * Keyspaces as users number them are *selected* ones; entries and records name *stored* ones. The map ties
- * the two, so that swapping two keyspaces moves no key. The map changes only while every shard is locked for
- * writing. A caller that has to hash a key before it has a lock reads the version of the map first, and
- * starts again if the version differs once it has the lock.
+ * A keyspace has two numbers. Users choose it by its *selected* number, as with SELECT, while entries and
+ * records contain its *stored* number. The *map* translates between the two, so that swapping two keyspaces
+ * moves no key. The map changes only while every shard is locked for writing. A caller that has to hash a key
+ * before it has a lock reads the version of the map first, and starts again if the version differs once it
+ * has the lock.
  *
  * A store can always hold ::BLITZDB_KEYSPACES_MAX keyspaces, so it can apply any record. A keyspace takes
  * memory from its first key on. The option `keyspaces` only limits the numbers that callers may select.
@@ -38,15 +39,15 @@ struct bzd_keyspaces {
     _Atomic uint16_t to_stored[BLITZDB_KEYSPACES_MAX];
     uint16_t to_selected[BLITZDB_KEYSPACES_MAX];
     /* atomic */
-    _Atomic uint32_t end; /**< No keyspace from this one on has existed. */
+    _Atomic uint32_t end; /**< No keyspace with this stored number or a higher one has been created. */
     /** Indexed by stored number; NULL if the keyspace was never used. */
     struct bzd_keyspace *_Atomic all[BLITZDB_KEYSPACES_MAX];
 };
 
-/** Every selected keyspace is stored under its own number, in the form of a MAP record. */
+/** The identity map as a MAP record encodes it: four bits for each of the first 16 keyspaces. */
 #define BZD_MAP_IDENTITY UINT64_C(0xFEDCBA9876543210)
 
-/** The most bytes that the pairs of a WIDE_MAP record have. */
+/** The maximum size of the (selected, stored) pairs in a WIDE_MAP record. */
 enum { BZD_MAP_BYTES_MAX = 4 * BLITZDB_KEYSPACES_MAX };
 
 /** Initializes zeroed keyspaces; it allocates nothing. */
@@ -83,19 +84,25 @@ static inline struct bzd_partition *bzd_keyspace_partition(const struct bzd_keys
                             : NULL;
 }
 
-/** Returns true if each of the first 16 keyspaces occurs exactly once in the number of a MAP record. */
+/**
+ * Returns true if `map`, the `number` field of a MAP record, holds each of the values 0 to 15 exactly once.
+ */
 bool bzd_map_is_valid(uint64_t map);
 /** Returns true if a MAP or WIDE_MAP record gives each stored keyspace exactly one number. */
 bool bzd_map_record_is_valid(const struct bzd_record *record);
 /** Replaces the map by that of a valid record. */
 void bzd_keyspaces_apply_map(struct bzd_keyspaces *keyspaces, const struct bzd_record *record);
 /**
- * Returns the record of the map after two selected keyspaces have been swapped; they may be the same. It is a
- * MAP if the first 16 keyspaces suffice, and otherwise a WIDE_MAP whose pairs are in `room`.
+ * Returns a record of the map as it would be after swapping the selected keyspaces `first` and `second`. Pass
+ * the same number twice to get the current map. It is a MAP if the first 16 keyspaces suffice, and otherwise
+ * a WIDE_MAP whose pairs are in `room`.
  */
 struct bzd_record bzd_keyspaces_map_record(const struct bzd_keyspaces *keyspaces, unsigned first,
                                            unsigned second, uint8_t room[BZD_MAP_BYTES_MAX]);
-/** Returns the map for the header of a snapshot: the identity if the map needs a WIDE_MAP record. */
+/**
+ * Returns the map in the form that a snapshot's header stores. If the map needs a WIDE_MAP record, it does
+ * not fit there, and this returns the identity map.
+ */
 uint64_t bzd_keyspaces_header_map(const struct bzd_keyspaces *keyspaces);
 
 #endif

@@ -10,12 +10,12 @@
 
 #include "types/value.h"
 
-/** A copy of an entry. It is one more owner of the entry's collection or large string. */
+/** A copy of an entry. It holds a reference to the entry's collection or large string. */
 struct bzd_old_version {
     struct bzd_old_version *next;
     uint64_t hash;
     uint64_t held_bytes;   /**< an upper estimate of the heap memory that only this version still needs */
-    uint32_t measured_kib; /**< the memory that the last measurement of `held_bytes` has visited */
+    uint32_t measured_kib; /**< how much memory the last measurement of `held_bytes` had to read */
     uint8_t entry[];
 };
 

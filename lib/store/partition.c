@@ -14,7 +14,7 @@ void bzd_partition_init(struct bzd_partition *partition, struct bzd_arena *arena
         bzd_deadlines_init(&partition->deadlines[kind]);
 }
 
-/** Returns true if the table has the memory that was noted last. */
+/** Returns true if the table's sizes still equal those recorded in `noted`. */
 static bool is_as_noted(const struct bzd_partition *partition) {
     const struct bzd_table *table = &partition->table;
     const struct bzd_noted_table *noted = &partition->noted;
@@ -23,8 +23,11 @@ static bool is_as_noted(const struct bzd_partition *partition) {
            table->overflow_free_count == noted->overflow_free_count;
 }
 
-/** Notes the size of the table, and returns whether it has changed. The sum over all tables is one number, so
- * that a write at the memory limit need not look at every shard. */
+/**
+ * Updates `noted` and the memory counters from the table's size, and returns true if the size has changed.
+ * The store keeps the sum over all tables in one counter, so that a write at the memory limit need not look
+ * at every shard.
+ */
 static bool note_table(struct bzd_partition *partition) {
     const struct bzd_table *table = &partition->table;
     uint64_t index_bytes = bzd_candidates_bytes(partition->candidates), index_claim = index_bytes;

@@ -22,7 +22,7 @@
 /** The deadlines of keys and of elements have separate indexes, because eviction needs only those of keys. */
 enum bzd_deadline_kind { BZD_KEY_DEADLINES, BZD_ELEMENT_DEADLINES, BZD_DEADLINE_KINDS };
 
-/** What the memory of a partition depends on, as of the last time that it was noted. */
+/** The sizes that determine a partition's memory, as they were when its memory counters were last updated. */
 struct bzd_noted_table {
     uint64_t bytes;
     uint32_t bucket_count;
@@ -31,7 +31,10 @@ struct bzd_noted_table {
     uint64_t index_bytes, index_claim; /**< the memory of the indexes of deadlines and of candidates */
 };
 
-/** Entries with an anchor are counted in this many ranges, by the low bits of their hashes. */
+/**
+ * Entries with an anchor (collections and large strings) are counted separately for this many ranges of
+ * hashes. The low bits of a hash select its range.
+ */
 enum { BZD_ANCHOR_RANGES = 64 };
 
 /** The counters that are also added up for each shard, so that statistics need not visit every partition. */
@@ -43,8 +46,10 @@ enum bzd_total {
     BZD_TOTALS
 };
 
-/** A shard also adds up the keys, and the expiring keys, of each group of this many keyspaces. Eviction uses
- * the sums to draw a keyspace without a walk through all of them. Keyspace 0 is left out of its group. */
+/**
+ * A shard also adds up the keys, and the expiring keys, of each group of this many keyspaces. Eviction uses
+ * the sums to choose a random keyspace without visiting all of them. Keyspace 0 is left out of its group.
+ */
 enum { BZD_GROUP_KEYSPACES = 16, BZD_GROUP_TOTALS = BZD_TOTAL_EXPIRING + 1 };
 
 struct bzd_partition {
@@ -60,11 +65,11 @@ struct bzd_partition {
     /* constant */
     /** The sums over all partitions of the shard but the first; NULL in the first. */
     _Atomic uint64_t *shard_totals;
-    /** The sums for its group of keyspaces, guarded by the lock. It is NULL in the first partition. */
+    /** The shard's sums for this partition's group of keyspaces, guarded by the lock. NULL for keyspace 0. */
     uint32_t *group_totals;
     unsigned keyspace;             /**< as stored */
     _Atomic uint32_t *slot_counts; /**< the counts of the whole keyspace, or NULL if slots are not counted */
-    _Atomic uint64_t *table_claim; /**< of the store: see bzd_store_claimed_bytes() */
+    _Atomic uint64_t *table_claim; /**< the store's counter; see bzd_store_claimed_bytes() */
     /* guarded by the lock */
     bool table_rests;       /**< The last call of bzd_table_maintain() left nothing to do. */
     uint64_t collections;   /**< entries with an anchor: collections and large strings */
@@ -85,7 +90,7 @@ void bzd_partition_init(struct bzd_partition *partition, struct bzd_arena *arena
 /** Frees the table and the indexes of deadlines, but no entry, and sets all counters to zero. */
 void bzd_partition_clear(struct bzd_partition *partition);
 
-/** Replaces the candidates, frees the old ones, and notes their memory. */
+/** Replaces the compression candidates, frees the old ones, and updates the memory counters. */
 void bzd_partition_set_candidates(struct bzd_partition *partition, struct bzd_candidates *candidates);
 
 /** Returns the next partition of the same shard, or NULL. It needs no lock. */
@@ -117,7 +122,10 @@ static inline void bzd_partition_add(struct bzd_partition *partition, enum bzd_t
         partition->group_totals[total] += (uint32_t)difference;
 }
 
-/** Adds a key to the count of its hash slot, or subtracts it. Writers in other shards share the counter. */
+/**
+ * Adds a key to the count of its hash slot (`sign` 1) or subtracts it (`sign` UINT32_MAX). The update is
+ * atomic, because writers in other shards share the counter.
+ */
 void bzd_partition_count_in_slot(struct bzd_partition *partition, const uint8_t *block, uint32_t sign);
 
 /**
@@ -136,12 +144,14 @@ static inline bool bzd_partition_may_have_anchor(const struct bzd_partition *par
  * deadlines has unchecked ranges, or at ::BZD_NEVER. */
 int64_t bzd_partition_due_ms(const struct bzd_partition *partition);
 
-/** Lets the indexes of deadlines follow the size of the table, and notes their memory. */
+/** Resizes the indexes of deadlines to match the table, and updates the memory counters. */
 void bzd_partition_fit_deadlines(struct bzd_partition *partition);
 
-/** Returns true if bzd_partition_maintain() has nothing to do. Most writes change nothing but a bucket. */
+/** Returns true if bzd_partition_maintain() has nothing to do. That is the case after most writes. */
 bool bzd_partition_rests(const struct bzd_partition *partition);
-/** Lets the table grow or shrink a step and notes its memory. Returns whether another step would do more. */
+/**
+ * Does one step of resizing the table, and updates the memory counters. Returns true if more steps remain.
+ */
 bool bzd_partition_maintain(struct bzd_partition *partition);
 
 #endif

@@ -17,13 +17,17 @@ static inline size_t bzd_patched_capacity(size_t old_size, size_t size) {
     return old_size > 0 && size > old_size && size > BZD_INLINE_STRING_MAX ? size + spare : size;
 }
 
-/** Patches the private blob of an entry in the table, which has the capacity for it. Returns false and does
- * nothing if an index needs the old bytes. */
+/**
+ * Patches a large string in place. The entry must be in the table, and its blob must be unshared and large
+ * enough. Returns false and does nothing if a secondary index still needs the old bytes.
+ */
 bool bzd_patched_write(struct bzd_shard *shard, bzd_ref ref, struct bzd_patch patch);
 /** Reverts a patch that bzd_patched_write() has applied. */
 void bzd_patched_revert(struct bzd_shard *shard, bzd_ref ref, const struct bzd_undo *undo);
 
-/** As bzd_shard_make_entry(), with a patched copy of the entry's string that has room for `capacity` bytes.
+/**
+ * Works like bzd_shard_make_entry(), but the new entry holds a patched copy of the string. If the result is a
+ * large string, its blob has room for `capacity` bytes.
  */
 blitzdb_status bzd_patched_make_entry(struct bzd_shard *shard, const struct bzd_entry *entry,
                                       struct bzd_patch patch, size_t capacity, bzd_ref *ref_out);

@@ -7,9 +7,9 @@
 enum {
     /* An edit in place is assumed to copy this much, besides its element. */
     PATH_BYTES = 16 * 1024,
-    /* An estimate is replaced by a measurement when it has doubled, and grown by at least this much. */
+    /* An old version's estimated `held_bytes` is measured once it has doubled and grown by this much more. */
     MEASURE_STEP_BYTES = 256 * 1024,
-    /* A measurement of more than this counts as long. */
+    /* Measuring this many bytes or more is slow; see should_measure(). */
     MEASURED_BYTES_MAX = 16 << 20,
 };
 
@@ -35,7 +35,9 @@ static void refund(struct bzd_read_view *view, uint64_t bytes) {
     view->version_bytes -= bytes;
 }
 
-/** Sets the heap memory that an old version holds. Returns false if the view has failed instead. */
+/**
+ * Sets the `held_bytes` of an old version. Returns false if they would grow and the view fails or has failed.
+ */
 static bool set_held(struct bzd_read_view *view, struct bzd_old_version *version, uint64_t bytes) {
     const uint64_t before = version->held_bytes;
     if (bytes == before)
@@ -88,7 +90,7 @@ uint64_t bzd_read_view_heap_bytes(const struct bzd_read_view *view, const uint8_
     return heap_part_of(view, block).bytes;
 }
 
-/** Returns the bytes of a collection that have another owner too. It reads only the other pages. */
+/** Returns the bytes in the shared pages of a collection. It only has to visit the unshared pages. */
 static uint64_t shared_bytes(const struct bzd_value *value) {
     uint64_t bytes = 0;
     for (unsigned i = 0; i < BZD_TREES_MAX; i++)
@@ -96,7 +98,9 @@ static uint64_t shared_bytes(const struct bzd_value *value) {
     return bytes;
 }
 
-/** Returns the heap memory that a key gives up when one entry replaces another, which may be NULL. */
+/**
+ * Returns the heap bytes that a key stops using when `new_block`, which may be NULL, replaces `old_block`.
+ */
 static uint64_t bytes_given_up(const struct bzd_read_view *view, const uint8_t *old_block,
                                const uint8_t *new_block) {
     const struct heap_part before = heap_part_of(view, old_block);
@@ -127,8 +131,10 @@ static uint64_t common_bytes(const struct bzd_read_view *view, const struct bzd_
     return bytes;
 }
 
-/** Returns true if an estimate has grown enough to pay for a measurement. A long measurement delays the
- * writer, so it is made only when the view is in danger of failing. */
+/**
+ * Returns true if an estimate has grown enough to justify measuring the real size. A long measurement delays
+ * the writer, so it is made only when the view is in danger of failing.
+ */
 static bool should_measure(const struct bzd_read_view *view, const struct bzd_old_version *version) {
     const uint64_t held = version->held_bytes, measured = (uint64_t)version->measured_kib * 1024;
     if (view->bytes > view->limit_bytes - view->limit_bytes / 4)
@@ -147,7 +153,10 @@ struct change {
     bool is_only_view;
 };
 
-/** Fills in a change of an entry. Returns false if the view does not care about the entry's key. */
+/**
+ * Completes `change` for the entry `ref`. Returns false if the view needs nothing saved for this key, because
+ * its scan has passed the key, or the partition was empty or has been flushed.
+ */
 static inline bool concerns(struct change *change, const struct bzd_read_view *views, bzd_ref ref) {
     struct bzd_read_view *view = change->view;
     const unsigned keyspace = bzd_entry_keyspace(bzd_arena_at(change->site.arena, ref));
@@ -179,7 +188,7 @@ static void list_partition(const struct change *change) {
     change->view->backlogs[change->site.shard].partitions = partition;
 }
 
-/** Begins a new chunk in a backlog. Returns NULL if the view has failed instead. */
+/** Begins a new chunk in a backlog. Returns NULL if the view has failed, or fails now for lack of memory. */
 static struct bzd_view_chunk *add_chunk(struct bzd_read_view *view, struct bzd_view_backlog *backlog) {
     if (!bzd_read_view_charge(view, sizeof(struct bzd_view_chunk)))
         return NULL;
@@ -201,7 +210,11 @@ static struct bzd_view_chunk *add_chunk(struct bzd_read_view *view, struct bzd_v
     return chunk;
 }
 
-/** Saves an entry in a chunk, and returns false if the entry or the view is not suited for that. */
+/**
+ * Copies an entry into a chunk of its shard's backlog. Returns false, and does nothing, if the view is not a
+ * one-pass view, or if the entry is a collection, a large string or larger than a quarter of a chunk.
+ * Otherwise it returns true, even if no chunk could be added and the view has failed.
+ */
 static bool save_in_chunk(const struct change *change, const uint8_t *block) {
     const size_t size = bzd_entry_block_size(block);
     if (change->view->backlogs == NULL || bzd_entry_has_anchor(block) || size > BZD_VIEW_CHUNK_BYTES / 4)
@@ -214,14 +227,14 @@ static bool save_in_chunk(const struct change *change, const uint8_t *block) {
         /* gcc would turn a memcpy() of a bounded size into `rep movsq`, which is slow for small entries. */
         memmove(chunk->entries + backlog->first_size, block, size);
         const size_t end = backlog->first_size += (uint32_t)size;
-        /* Otherwise the shard's next writer would wait for these lines when it releases its lock. */
+        /* Prefetch the next cache lines, or the shard's next writer would stall on them when it unlocks. */
         for (size_t at = end + 64; at <= end + 128 && at < BZD_VIEW_CHUNK_BYTES; at += 64)
             bzd_prefetch_for_write(chunk->entries + at);
     }
     return true;
 }
 
-/** Saves an original, and marks it. */
+/** Saves a copy of an entry that is unchanged since the view was opened, and marks the entry as changed. */
 static void save(const struct change *change, bzd_ref ref) {
     struct bzd_read_view *view = change->view;
     const uint8_t *block = bzd_arena_at(change->site.arena, ref);
@@ -249,11 +262,12 @@ static struct bzd_old_version *find_sharing(const struct change *change, const u
 }
 
 /**
- * Counts the bytes that a key leaves to its old version. A failed view drops the version instead.
+ * Adds `bytes`, which the key no longer uses, to the heap memory that its old version holds. If the view has
+ * failed, this frees the version instead.
  *
- * A busy key gives up the same pages again and again, so the estimate is corrected from time to time.
- * Reference counts are misleading while another view is open. The version is then compared with `block`,
- * which is the key's entry, or NULL during an edit.
+ * Repeated edits of the same pages are counted each time, so the estimate is corrected by a measurement from
+ * time to time. Reference counts are misleading while another view is open. The version is then compared with
+ * `block`, which is the key's entry, or NULL during an edit.
  */
 static void leave(const struct change *change, struct bzd_old_version *version, const uint8_t *block,
                   uint64_t bytes) {

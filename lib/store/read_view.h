@@ -7,9 +7,10 @@
  * the view consists of the unmarked entries and the old versions, and no key is in both. A key that was
  * created later needs only its mark. A flush hands its detached tables to the view (flush.h).
  *
- * A scan goes through the keys in the order of their *positions*. A one-pass view ignores the keys that its
- * scan has passed, and its scan removes old versions as soon as there are enough of them. While it is the
- * only view, the shards that it has passed are written as if no view were open.
+ * A scan goes through the keys in the order of their *positions*. A *one-pass* view is read by a single scan
+ * only. It saves no old versions of keys that the scan has passed, and the scan returns and frees the saved
+ * versions early, whenever enough have accumulated. While it is the only view, the shards that it has passed
+ * are written as if no view were open.
  *
  * The functions for writers cannot fail. If one finds no memory or exceeds the limit, the view fails instead.
  * read_view_access.h has the functions that open, read and close a view.
@@ -46,7 +47,10 @@ struct bzd_view_chunk {
     uint8_t entries[BZD_VIEW_CHUNK_BYTES];
 };
 
-/** What waits in one shard for the scan of a one-pass view. It changes under the shard's lock. */
+/**
+ * The old versions of one shard that the scan of a one-pass view has yet to return. The shard's lock guards
+ * them.
+ */
 struct bzd_view_backlog {
     struct bzd_view_partition *_Atomic partitions; /**< a list of those that have old versions */
     struct bzd_view_chunk *_Atomic chunks; /**< a list, of which only the first is still being filled */
@@ -61,7 +65,7 @@ struct bzd_read_view {
     struct bzd_arena *arenas;    /**< the arenas of entries */
     struct bzd_ref_marks *marks; /**< one set for each of them */
     struct bzd_heap *heap;
-    _Atomic uint64_t *retired_bytes;   /**< the store's count of memory that its limit ignores */
+    _Atomic uint64_t *retired_bytes;   /**< the store's count of bytes exempt from the memory limit */
     _Atomic uint64_t *allocated_bytes; /**< the store's count of what views have allocated */
     uint32_t shard_count;
     uint32_t partition_count;
@@ -79,12 +83,15 @@ struct bzd_read_view {
     _Atomic uint64_t passed;        /**< A one-pass view has scanned all positions below this one. */
     uint8_t apart[64];              /**< Keeps the counters out of the cache line that every writer reads. */
     _Atomic uint64_t bytes;         /**< all memory that the view holds */
-    _Atomic uint64_t version_bytes; /**< the part of `bytes` that a one-pass scan can release now */
-    /** The old versions in the current batch of a one-pass scan, which the memory limit still ignores. */
+    _Atomic uint64_t version_bytes; /**< the part of `bytes` that a one-pass scan can free now */
+    /**
+     * The heap bytes of the old versions in a one-pass scan's current batch. They do not count against the
+     * memory limit until the batch is freed.
+     */
     uint64_t drained_bytes;
     uint32_t next_drained; /**< the shard from which a one-pass scan takes old versions next */
     /* guarded by the write locks of all shards */
-    uint64_t flushed_bytes; /**< the part of `bytes` that flushes have left to the view */
+    uint64_t flushed_bytes; /**< the part of `bytes` that is in flushed tables kept for the view */
     bool holds_whole_heap;  /**< `flushed_bytes` includes all collections and large strings. */
     /* constant */
     uint16_t rows[BLITZDB_KEYSPACES_MAX]; /**< the row of `partitions` for each stored keyspace (see
@@ -115,7 +122,10 @@ static inline blitzdb_status bzd_read_view_status(const struct bzd_read_view *vi
 
 /** Makes a view fail, unless it has failed already. */
 void bzd_read_view_fail(struct bzd_read_view *view, blitzdb_status reason);
-/** Counts memory against the view's limit. Returns false, and counts nothing, if the view has failed. */
+/**
+ * Adds `bytes` to the view's memory, and makes the view fail if that would exceed its limit. Returns false,
+ * and counts nothing, if the view fails now or has failed before.
+ */
 bool bzd_read_view_charge(struct bzd_read_view *view, uint64_t bytes);
 /** Removes and frees an old version. */
 void bzd_read_view_drop(struct bzd_read_view *view, struct bzd_view_partition *partition,
@@ -127,17 +137,20 @@ void bzd_read_view_free_chunk(struct bzd_read_view *view, struct bzd_view_chunk 
 /* The following functions act on a list of views. */
 
 /**
- * Announces that an entry may be changed in place. Its collection or large string is shared afterwards if a
- * view needs it, so the caller must check only after this call whether it is private.
+ * Announces that an entry may be changed in place. A view that needs the entry takes a reference to its
+ * collection or large string. So the caller must make this call before it checks whether that value is
+ * shared.
  */
 void bzd_read_views_before_edit(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref ref);
-/** Reports that edits in place have taken up to `bytes` out of the collection of an entry. */
+/**
+ * Reports that edits in place have removed or copied at most `bytes` of the pages of an entry's collection.
+ */
 void bzd_read_views_after_edits(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref ref,
                                 uint64_t bytes);
 /** Announces that one entry replaces another. One of the two references may be 0. */
 void bzd_read_views_before_replace(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref old_ref,
                                    bzd_ref new_ref);
-/** Starts to load the marks of an entry that may be written soon. The entry's shard is locked. */
+/** Prefetches the marks of an entry that may be written soon. The entry's shard is locked. */
 void bzd_read_views_prefetch(const struct bzd_read_view *views, const struct bzd_arena *arena, bzd_ref ref);
 /** Announces that compaction replaces an entry with an equal one. */
 void bzd_read_views_before_move(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref old_ref,

@@ -10,7 +10,7 @@ enum {
     BYTES_PER_LOCK = 64 << 10, /* or until it has copied this much. */
     TYPICAL_ENTRY_BYTES = 64,
     BATCH_BYTES_MAX = 1 << 20,
-    /* A one-pass scan takes old versions once they hold this much, so that one lock yields several of them.
+    /* A one-pass scan collects old versions once they hold this many bytes, so that it gets several per lock.
      */
     DRAIN_BYTES = 512 << 10,
 };
@@ -148,8 +148,8 @@ struct scan {
     struct bzd_store *store;
     struct bzd_buffer *batch;
     struct bzd_shard *shard;
-    uint64_t begin, end; /**< the current step covers these points of a table's scan */
-    bool covers_bucket;  /**< Every entry of the current bucket lies between them. */
+    uint64_t begin, end; /**< the current step's range of bzd_table_scan_point() values */
+    bool covers_bucket;  /**< Every entry of the current bucket lies in that range. */
     size_t cost;         /**< entries and steps so far */
     size_t cost_max;
     uint64_t heap_bytes; /**< of the collections and large strings that the batch keeps alive */
@@ -306,7 +306,9 @@ static void drain_piece(struct scan *scan, struct bzd_view_backlog *backlog) {
     }
 }
 
-/** Moves some of a shard's backlog into the batch. A read lock is enough, because no other thread reads it.
+/**
+ * Moves some of a shard's backlog into the batch. A read lock is enough, because it excludes writers, and
+ * only the scanning thread reads the backlog.
  */
 static void drain_shard(struct scan *scan, uint32_t index, bool takes_all) {
     struct bzd_view_backlog *backlog = &scan->view->backlogs[index];

@@ -32,7 +32,7 @@ bool bzd_ref_marks_add(struct bzd_ref_marks *marks, bzd_ref ref, uint64_t *bytes
         if (atomic_compare_exchange_strong(&marks->chunks[bit / BZD_MARKS_PER_CHUNK], &none, chunk))
             *bytes += BZD_MARK_CHUNK_BYTES;
         else
-            bzd_free(marks->arena->env, (void *)chunk); /* A writer in another shard was faster. */
+            bzd_free(marks->arena->env, (void *)chunk); /* Another shard's writer installed one first. */
     }
     atomic_fetch_or_explicit(bzd_ref_marks_word(marks, bit), UINT64_C(1) << bit % 64, memory_order_relaxed);
     return true;

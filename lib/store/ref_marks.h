@@ -2,12 +2,12 @@
  * @file
  * @brief A set of the entries of one arena, with one bit for each place where an entry can begin.
  *
- * Entries of at least 32 bytes share a bit for every 32 bytes, which keeps their bits in the processor's
- * caches. Smaller entries have a separate bit for each reference. The bits are allocated in chunks when they
- * are first needed. The set covers the regions that the arena had when the set was made, and every later
- * entry counts as marked.
+ * For entries of at least 32 bytes there is one bit per 32 bytes of the arena, which keeps the bitmap small
+ * enough to stay in the processor's caches. Smaller entries have a separate bit for each reference. The bits
+ * are allocated in chunks when they are first needed. The set covers the regions that the arena had when the
+ * set was made, and every later entry counts as marked.
  *
- * Several shards share an arena, so all functions except the first two are thread-safe.
+ * Several shards share an arena, so all functions except init and deinit are thread-safe.
  */
 #ifndef BZD_REF_MARKS_H
 #define BZD_REF_MARKS_H
@@ -55,13 +55,15 @@ static inline bool bzd_ref_marks_has(const struct bzd_ref_marks *marks, bzd_ref 
     return word != NULL && (atomic_load_explicit(word, memory_order_relaxed) >> bit % 64 & 1) != 0;
 }
 
-/** Starts to load the bit of an entry. It does not read the entry, and assumes that it is not small. */
+/** Prefetches the bit of an entry. To avoid reading the entry, it assumes a size of at least 32 bytes. */
 static inline void bzd_ref_marks_prefetch(const struct bzd_ref_marks *marks, bzd_ref ref) {
     if (ref < marks->end)
         bzd_prefetch((const void *)bzd_ref_marks_word(marks, marks->end + ref / BZD_REFS_PER_COARSE_MARK));
 }
 
-/** Marks an entry, and adds the bytes that it has allocated to `*bytes`. Returns false if there is no memory.
+/**
+ * Marks an entry, and adds the size of any chunk that this allocates to `*bytes`. Returns false if there is
+ * no memory.
  */
 bool bzd_ref_marks_add(struct bzd_ref_marks *marks, bzd_ref ref, uint64_t *bytes);
 /** Removes the mark of an entry. Returns false if the set does not cover the entry, which then stays marked.

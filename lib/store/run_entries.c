@@ -30,7 +30,7 @@ static void add_block(void *user, bzd_ref ref) {
     part->entries[part->count++].ref = ref;
 }
 
-/** Drops the blocks that are in no table. No other thread can free the rest. */
+/** Removes the blocks that are in no table from `part`. The rest are under our locks, so they stay valid. */
 static void keep_published(struct part *part) {
     size_t kept = 0;
     for (size_t i = 0; i < part->count; i++) {

@@ -1,10 +1,12 @@
 /**
  * @file
- * @brief Finds the keys whose entries are in one run of an arena, without a walk through any table.
+ * @brief Finds the keys whose entries are in one run (a group of equal-sized blocks) of an arena, without a
+ * walk through any table.
  *
  * A block does not record its shard, and its bytes may be read only under that shard's lock. So the walk
  * locks every shard that uses the arena, for the time that one run takes. It hashes the key of each block and
- * asks the table whether the block belongs to it. Flushed and retired entries belong to none and are skipped.
+ * asks the table whether it contains the block. Flushed entries, and old entries that are kept for a query,
+ * are in no table and are skipped.
  */
 #ifndef BZD_RUN_ENTRIES_H
 #define BZD_RUN_ENTRIES_H

@@ -41,7 +41,7 @@ __attribute__((noinline)) void bzd_shard_mark_candidate(struct bzd_shard *shard,
     if (entry.collection != 0 ? entry.collection != BLITZDB_TYPE_JSON
                               : entry.dictionary == 0 && entry.value.size < BZD_COMPRESSED_SIZE_MIN)
         return;
-    /* A value that has the current dictionary needs no work. Its key has only got another expiry. */
+    /* A value that uses the current dictionary needs no work. Only its key's expiry has changed. */
     if (entry.dictionary != 0 && entry.dictionary == bzd_dictionaries_of(shard->home.heap)->current)
         return;
     struct bzd_candidates *candidates = bzd_shard_partition(shard, entry.keyspace)->candidates;
@@ -105,7 +105,10 @@ static inline void free_block(struct bzd_shard *shard, bzd_ref ref, const uint8_
     bzd_arena_free(shard->arena, ref, size);
 }
 
-/** Makes the entry of a large string, which shares its blob or that of a string buffer, or gets a new one. */
+/**
+ * Makes the entry of a large string. It shares the string's existing blob, or the blob of the string buffer
+ * (types/string_buffer.h) that holds the bytes. If there is neither, it copies the bytes into a new blob.
+ */
 static blitzdb_status make_large_string(struct bzd_shard *shard, struct bzd_entry entry, bzd_ref *ref_out) {
     if (entry.blob == NULL)
         entry.blob = bzd_string_buffer_take(shard->home.heap, entry.value);
@@ -271,7 +274,10 @@ static void free_entry(struct bzd_shard *shard, struct bzd_partition *partition,
     free_block(shard, ref, block, size);
 }
 
-/** Frees the spares if a huge string has outgrown its blob, whose size it will not need again. */
+/**
+ * Frees the blocks that the heap keeps for reuse, if a huge string has just grown into a larger blob. The
+ * string will not need a block of its old size again.
+ */
 static __attribute__((cold)) void free_outgrown(struct bzd_heap *heap, const uint8_t *new_block) {
     enum { HUGE_SIZE = 4 << 20 };
     const struct bzd_string_blob *blob = bzd_entry_blob(new_block);
@@ -368,7 +374,7 @@ bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
     return change_observed(shard, hash, ref, edited, true);
 }
 
-/** Returns true for a short string without an expiry in keyspace 0, which has no flag set. */
+/** Returns true if an entry has no flag set, which means a short string in keyspace 0 without an expiry. */
 static inline bool is_plain(const uint8_t *block) {
     return block[0] == 0;
 }
@@ -424,7 +430,7 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
         bzd_partition_count_in_slot(partition, block, 1);
     if (!bzd_entry_is_string(block))
         count_new_collection(shard, new_ref);
-    /* The index already covers a deadline that is only postponed, and reading it would be a cache miss. */
+    /* A postponed deadline needs no update, because the index may be too early. That saves a cache miss. */
     if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 &&
         (old_ref == 0 ||
          bzd_entry_expire_at(block) < bzd_shard_deadline_of(shard, old_ref, BZD_KEY_DEADLINES)))
@@ -539,7 +545,7 @@ __attribute__((cold)) bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash
 bool bzd_shard_maintain(struct bzd_shard *shard, unsigned keyspace) {
     struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
     if (keyspace != 0 && partition->table.entry_count == 0 && partition->table.promised_inserts == 0) {
-        /* A thousand keyspaces could fill the memory with empty tables. */
+        /* Free an empty table, because a thousand keyspaces could fill the memory with them. */
         if (partition->table.bucket_count > 0)
             bzd_partition_clear(partition);
         return false;

@@ -22,11 +22,15 @@
 #include "store/watch.h"
 #include "types/value.h"
 
-/** A shard remembers this many expired keys that reads have met. */
+/**
+ * A shard remembers up to this many expired keys that reads have found, so that maintenance removes them
+ * first.
+ */
 enum { BZD_REPORTED_MAX = 4 };
 
-/* Expiry times are added up in this unit, so that the sum does not overflow. They count from the creation of
- * the shard, so that a reader who sees a key in `expiring` but not yet in the sum is only slightly wrong. */
+/* Expiry times are added up in this unit, so that the sum does not overflow. They are relative to the
+ * creation of the shard. That keeps the error small when a reader without a lock sees a key in the count of
+ * expiring keys but not yet in the sum. */
 enum { BZD_EXPIRY_UNIT_MS = 256 };
 
 /** The pass of one stage of compression.h over the candidates of a shard. */
@@ -60,23 +64,23 @@ struct bzd_shard {
     /** The read views of the store, or NULL if its only view is a one-pass view that has passed this shard.
      */
     struct bzd_read_view *views;
-    struct bzd_watchers *watchers;         /**< who watches keys; NULL: nobody */
+    struct bzd_watchers *watchers;         /**< the watches on its keys, or NULL if there are none */
     const struct bzd_observers *observers; /**< the observers of the store, or NULL if there are none */
     struct bzd_home home;                  /**< where writes to its collections allocate pages */
     bool marks_candidates;                 /**< Written keys become candidates for compression. */
-    struct bzd_partition *sweep_partition; /**< where the sweep is, or NULL between two passes */
+    struct bzd_partition *sweep_partition; /**< the position of write/sweep.c, or NULL between passes */
     uint32_t sweep_bucket;                 /**< the sweep's pass has yet to see the buckets below this one */
-    uint32_t sweep_seen;                   /**< entries it has seen */
+    uint32_t sweep_seen;                   /**< the entries that the pass has seen */
     uint32_t sweep_changed;                /**< how many of these entries it has moved */
-    uint32_t sweep_drain; /**< the drain of the arena that went on when the pass began, 0: none */
-    bool sweep_repeats;   /**< the pass before changed so much that this one is made at once */
+    uint32_t sweep_drain; /**< the arena's drain number when the pass began, or 0 if it had no drain */
+    bool sweep_repeats;   /**< This pass began at once, because the previous one moved many entries. */
     bool is_muted;        /**< Changes may still be rolled back, so `watchers` are not told. */
     /** Tells which partitions are due. It is an index of deadlines in which keyspaces take the place of
      * buckets. */
     struct bzd_deadlines schedule;
     uint32_t schedule_size;            /**< Every keyspace in the schedule is below this. */
-    blitzdb_key_fn key_fn;             /**< told about keys that come and go by themselves; NULL: nobody is */
-    void *key_user;                    /**< handed to it */
+    blitzdb_key_fn key_fn;             /**< the callback of key_events.h, or NULL */
+    void *key_user;                    /**< the first argument of `key_fn` */
     struct bzd_rwlock_waiters waiters; /**< the threads that wait for `lock` */
     /** The time at which the shard was created, in the unit of `expiry_sum`. It never changes. */
     uint64_t expiry_epoch;
@@ -87,9 +91,9 @@ struct bzd_shard {
     _Atomic uint64_t evicted;
     _Atomic uint64_t expired_elements;
     _Atomic uint64_t watched_keys; /**< distinct keys with a watch of blitzdb_watch_create() */
-    _Atomic uint32_t drain_done;   /**< the last drain of the arena for which every entry was looked at */
+    _Atomic uint32_t drain_done;   /**< the last arena drain for which the sweep saw every entry */
     _Atomic bool has_deadlines;    /**< Some elements of its collections may expire. */
-    _Atomic bool sweep_is_busy;    /**< the sweep should go on here at once */
+    _Atomic bool sweep_is_busy;    /**< The sweep should continue in this shard without a pause. */
     /* Readers write these fields too, while they hold `lock`. */
     _Atomic bool has_reports;
     _Atomic uint64_t reported[BZD_REPORTED_MAX]; /**< see bzd_shard_report_expired(); 0 in a free slot */
@@ -131,26 +135,31 @@ static inline uint64_t bzd_shard_total(const struct bzd_shard *shard, enum bzd_t
 blitzdb_status bzd_shard_reserve(struct bzd_shard *shard, unsigned keyspace, size_t count);
 /** Reserves room for one more insert, and adds it to the `promised_inserts` of the table. */
 blitzdb_status bzd_shard_promise_insert(struct bzd_shard *shard, unsigned keyspace);
-/** Ends all promises of a table, under the write lock. Their room stays until bzd_shard_maintain(). */
+/**
+ * Resets the `promised_inserts` of a table, under the write lock. The room that was reserved for them stays
+ * until bzd_shard_maintain().
+ */
 void bzd_shard_end_promises(struct bzd_shard *shard, unsigned keyspace);
 
 /**
- * Allocates and fills the block of an entry that is not in the table yet. The entry becomes one more owner of
- * its collection or blob. A large string without a blob is copied into a new blob. A compressed value is
+ * Allocates and fills the block of an entry that is not in the table yet. The entry takes a reference to its
+ * collection or blob. A large string without a blob is copied into a new blob. A compressed value is
  * decompressed if the guard covers its key, or while an index is being created.
  */
 blitzdb_status bzd_shard_make_entry(struct bzd_shard *shard, const struct bzd_entry *entry, bzd_ref *ref_out);
 /** Frees a block that is not in the table. 0 is allowed. */
 void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref);
 
-/** Borrows the value of an entry. */
+/** Fills `value_out` with the collection of an entry, without taking a reference to it. */
 void bzd_shard_value(const struct bzd_shard *shard, bzd_ref ref, struct bzd_value *value_out);
 /**
  * Writes the changed roots and version of a borrowed collection back into its entry. Watchers are not told.
  */
 void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value);
-/** Updates `with_deadlines` and the index of deadlines after the collection of an entry has changed. The
- * entry is counted in the shard. */
+/**
+ * Updates `with_deadlines` and the index of deadlines after the collection of an entry has changed. The entry
+ * must already be included in the shard's counters.
+ */
 void bzd_shard_recount(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value);
 /** Returns the memory of an entry and of all blocks that it refers to. `ref` may be 0. */
 uint64_t bzd_shard_memory_of(const struct bzd_shard *shard, bzd_ref ref);
@@ -160,8 +169,10 @@ uint64_t bzd_shard_memory_of_entry(const struct bzd_shard *shard, const uint8_t 
 /** Returns the sum of the times to live in a stored keyspace. It needs no lock. */
 double bzd_shard_ttl_sum_ms(const struct bzd_shard *shard, unsigned keyspace, int64_t now_ms);
 
-/** Returns the deadline of an entry's key, or a time before which none of its elements is due, or
- * ::BZD_NEVER. */
+/**
+ * For BZD_KEY_DEADLINES, returns the expiry time of an entry's key. For BZD_ELEMENT_DEADLINES, returns a time
+ * before which none of its elements expires. Returns ::BZD_NEVER if there is no such deadline.
+ */
 int64_t bzd_shard_deadline_of(const struct bzd_shard *shard, bzd_ref ref, enum bzd_deadline_kind kind);
 /** Adds the deadlines of an entry to the indexes again; see bzd_shard_take_due(). */
 void bzd_shard_add_deadlines(struct bzd_shard *shard, bzd_ref ref);
@@ -175,7 +186,7 @@ static inline bool bzd_shard_may_expire(const struct bzd_shard *shard, const uin
 /** Returns true if the entry has expired, or is a small collection whose elements have all expired. */
 bool bzd_shard_has_expired(const struct bzd_shard *shard, const uint8_t *block, int64_t now_ms);
 
-/** Adds a watch to the shard, unless it returns NO_MEMORY. */
+/** Adds a watch to the shard. Returns OK, or NO_MEMORY without adding it. */
 blitzdb_status bzd_shard_watch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch);
 void bzd_shard_unwatch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch);
 
@@ -203,19 +214,20 @@ static inline struct bzd_view_site bzd_shard_view_site(const struct bzd_shard *s
 
 /**
  * Saves an entry for the open read views. Every writer must call this before it changes an entry, its
- * collection or its large string in place, and before it checks whether they are private. `ref` may be 0.
+ * collection or its large string in place, and before it checks whether the collection or string is shared.
+ * `ref` may be 0.
  */
 static inline void bzd_shard_before_edit(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     if (bzd_shard_has_views(shard) && ref != 0)
         bzd_read_views_before_edit(shard->views, bzd_shard_view_site(shard, hash), ref);
 }
 
-/** Returns the store's guard, or NULL if there is none. */
+/** Returns the store's guard (the secondary indexes; see hooks.h), or NULL if there is none. */
 static inline struct bzd_guard *bzd_shard_guard(const struct bzd_shard *shard) {
     return __builtin_expect(shard->observers != NULL, 0) ? shard->observers->guard : NULL;
 }
 
-/** Returns true if the guard covers a value of this type under a key. */
+/** Returns true if a secondary index covers a value of this type under a key. */
 static inline bool bzd_shard_guards_key(const struct bzd_shard *shard, unsigned keyspace,
                                         struct bzd_slice key, unsigned type) {
     const struct bzd_guard *guard = bzd_shard_guard(shard);
@@ -223,7 +235,7 @@ static inline bool bzd_shard_guards_key(const struct bzd_shard *shard, unsigned 
            guard->covers(guard, keyspace, key, type);
 }
 
-/** Returns true if the guard covers an entry. */
+/** Returns true if a secondary index covers an entry. */
 bool bzd_shard_guards(const struct bzd_shard *shard, bzd_ref ref);
 /**
  * Returns an entry whose collection may be edited in place: `ref` itself, or a duplicate if the guard covers
@@ -255,23 +267,26 @@ static inline void bzd_shard_mark_overwritten(struct bzd_shard *shard, bzd_ref r
 
 /** Counts a use of a compressed entry; see candidates.h. A read lock is enough. */
 void bzd_shard_vote(struct bzd_shard *shard, const struct bzd_entry *entry);
-/** Writes a value over the one of an entry, which has the same size. */
+/** Overwrites the value of an entry in place with a value of the same size. */
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value);
 /** Overwrites the expiry of an entry that has one. `entry` is the decoded entry. Watchers are not told. */
 void bzd_shard_change_expiry(struct bzd_shard *shard, uint64_t hash, bzd_ref ref,
                              const struct bzd_entry *entry, int64_t expire_at_ms);
 /** Removes an entry and frees its block. */
 void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref);
-/** Counts a caller's change. */
+/** Adds one to the shard's count of writes. */
 static inline void bzd_shard_count_write(struct bzd_shard *shard) {
     bzd_counter_add(&shard->writes, 1);
 }
 /** Counts an expired or an evicted entry. */
 void bzd_shard_count_expired(struct bzd_shard *shard);
 void bzd_shard_count_evicted(struct bzd_shard *shard);
-/** Moves an entry of which its arena says that it should move; false: lack of memory, which is harmless. */
+/**
+ * Moves an entry to a new block, for compaction. Returns false if the entry could not be moved, for example
+ * for lack of memory, which is harmless.
+ */
 bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref);
-/** Lets the table of a keyspace grow or shrink a step; returns whether another step would do more. */
+/** Does one step of resizing the table of a keyspace. Returns true if more steps remain. */
 bool bzd_shard_maintain(struct bzd_shard *shard, unsigned keyspace);
 /** Enters a partition into the schedule with the time that bzd_partition_due_ms() returns. */
 void bzd_shard_schedule(struct bzd_shard *shard, const struct bzd_partition *partition);

@@ -23,9 +23,9 @@ static inline int64_t bzd_shard_due_ms(const struct bzd_shard *shard) {
 }
 
 /**
- * Lists entries of a range whose deadline of the given kind has passed, and sets the time of the range from
- * all other entries. The caller must remove each listed entry, change its collection, or add its deadlines
- * again.
+ * Lists entries of a range whose deadline of the given kind has passed, and sets the time of the range to the
+ * earliest deadline of the other entries. The caller must remove each listed entry, change its collection, or
+ * add its deadlines again.
  */
 void bzd_shard_take_due(struct bzd_shard *shard, struct bzd_partition *partition, enum bzd_deadline_kind kind,
                         uint32_t range, int64_t now_ms, struct bzd_due_entries *due_out);

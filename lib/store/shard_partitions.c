@@ -73,6 +73,6 @@ blitzdb_status bzd_shard_promise_insert(struct bzd_shard *shard, unsigned keyspa
 
 void bzd_shard_end_promises(struct bzd_shard *shard, unsigned keyspace) {
     struct bzd_table *table = bzd_shard_table(shard, keyspace);
-    if (table->promised_inserts != 0) /* All shards share the table of an unused keyspace. */
+    if (table->promised_inserts != 0) /* Avoid a write to the empty table that all shards share. */
         table->promised_inserts = 0;
 }

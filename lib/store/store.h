@@ -18,7 +18,7 @@
 enum {
     BZD_SHARDS_MAX = 1024,
     BZD_SHARDS_DEFAULT = 128,
-    BZD_ENTRY_ARENAS = 4, /**< The arenas of the heap follow these. */
+    BZD_ENTRY_ARENAS = 4, /**< In `arenas`, the heap's arenas come after the arenas of entries. */
     BZD_ARENAS = BZD_ENTRY_ARENAS + BZD_HEAP_ARENAS,
 };
 
@@ -46,10 +46,10 @@ struct bzd_store {
     struct bzd_observers observers;
     struct bzd_read_view *views; /**< the open read views, newest first */
     /* atomic; changes when a table grows or shrinks */
-    /** The bytes of all tables and observers, plus what the tables are about to allocate. */
+    /** The bytes of all tables and observers, plus the bytes that growing tables are about to allocate. */
     _Atomic uint64_t table_claim;
     _Atomic uint64_t observer_bytes;
-    /** Memory that is kept for read views and the guard's readers, which no eviction would free. */
+    /** Memory that is kept only for read views and running queries. Eviction cannot free it. */
     _Atomic uint64_t retired_bytes;
     _Atomic uint64_t view_bytes; /**< the memory that read views have allocated outside the arenas */
     /** The tables that wait to be freed after a flush (flush.h). */
@@ -139,7 +139,7 @@ static inline bool bzd_shard_set_has(const struct bzd_shard_set *set, uint32_t i
     return (set->words[index / 64] >> (index % 64) & 1) != 0;
 }
 
-/* Take and give back the locks of a set, in ascending order. */
+/* These functions lock and unlock a set of shards, or all shards. They lock in ascending order. */
 void bzd_store_read_acquire(struct bzd_store *store, const struct bzd_shard_set *set);
 void bzd_store_read_release(struct bzd_store *store, const struct bzd_shard_set *set);
 void bzd_store_write_acquire(struct bzd_store *store, const struct bzd_shard_set *set);
@@ -147,19 +147,21 @@ void bzd_store_write_release(struct bzd_store *store, const struct bzd_shard_set
 void bzd_store_write_acquire_all(struct bzd_store *store);
 void bzd_store_write_release_all(struct bzd_store *store);
 
-/** Returns the link to the parts with this number, or the link at the end of the list. */
+/**
+ * Returns the list pointer that points to the parts with this number, or else the NULL pointer at the end.
+ */
 struct bzd_parts **bzd_store_parts_link(struct bzd_store *store, uint64_t number);
 /**
- * Adds a read view of all parts to the list `views`, which the caller drops even after NO_MEMORY. Every shard
- * is locked.
+ * Adds a read view of each collection in `store->parts` to the list `views`. The caller must free that list
+ * even after NO_MEMORY. Every shard is locked.
  */
 blitzdb_status bzd_store_view_parts(const struct bzd_store *store, struct bzd_parts **views);
 /** Removes and frees the parts that a link points to, if there are any. */
 void bzd_store_drop_parts(struct bzd_store *store, struct bzd_parts **link);
 void bzd_store_drop_all_parts(struct bzd_store *store);
 /**
- * Frees the data that belongs to no key: parts, and what the heap has dropped. No other thread applies
- * records.
+ * Frees the data that belongs to no key: `parts` and the heap's dropped nodes. No other thread may be
+ * applying records.
  */
 void bzd_store_clear_away(struct bzd_store *store);
 /**
@@ -168,15 +170,22 @@ void bzd_store_clear_away(struct bzd_store *store);
  */
 void bzd_store_expect(struct bzd_store *store, uint64_t entries);
 
-/** Tells who watches keys of two selected keyspaces that these were exchanged. Every shard is locked for
- * writing by the caller. */
+/**
+ * Notifies the watches on keys in two selected keyspaces that the keyspaces were swapped. The caller has
+ * locked every shard for writing.
+ */
 void bzd_store_note_exchange(struct bzd_store *store, unsigned first, unsigned second);
 
-/** Entries in a stored keyspace; expired ones that were not reclaimed included. No lock. */
+/**
+ * Returns the number of entries in a stored keyspace, including expired ones that have not been removed yet.
+ * `expiring_out`, which may be NULL, receives the number that have an expiry. It needs no lock.
+ */
 uint64_t bzd_store_count(const struct bzd_store *store, unsigned stored_keyspace, uint64_t *expiring_out);
-/** Returns the first shard from `index` on in which a selected keyspace was written since its last flush, or
- * the number of shards. It takes no lock, so it cannot go by the number of keys: a transaction may have
- * removed a key that it is about to write again. */
+/**
+ * Returns the first shard from `index` on in which a selected keyspace was written since its last flush, or
+ * the number of shards. It takes no lock, so it cannot rely on a key count of 0: a transaction may have
+ * removed a key that it is about to write again.
+ */
 uint32_t bzd_store_next_used(const struct bzd_store *store, unsigned selected, uint32_t index);
 /** Counts the entries of all keyspaces, as bzd_store_count() does for one. */
 uint64_t bzd_store_count_all(const struct bzd_store *store, uint64_t *expiring_out);
@@ -184,10 +193,13 @@ uint64_t bzd_store_count_all(const struct bzd_store *store, uint64_t *expiring_o
 uint64_t bzd_store_table_bytes(const struct bzd_store *store);
 /** Returns the bytes of all entries and of the blocks of collections. It needs no lock. */
 uint64_t bzd_store_data_bytes(const struct bzd_store *store);
-/** Changes by callers since open. No lock. */
+/** Returns the number of changes that callers have made since the database was opened. It needs no lock. */
 uint64_t bzd_store_count_writes(const struct bzd_store *store);
-/** Bytes of entries, rounded to their blocks, of tables, and what the tables are about to take: what a write
- * is measured by, so that a table that grows does not pass the memory limit. A few loads, no lock. */
+/**
+ * Returns the *claimed bytes*, which writes compare with the memory limit. They are all blocks in use plus
+ * `table_claim`, less `retired_bytes` and the blocks that the heap keeps for reuse. Tables are counted before
+ * they grow, so that their growth cannot exceed the limit. It takes a few loads and no lock.
+ */
 uint64_t bzd_store_claimed_bytes(const struct bzd_store *store);
 
 #endif

@@ -3,8 +3,9 @@
  * @brief A key that an optimistic transaction tracks. It has two states: one in its table, and an *other* one
  * outside the store.
  *
- * While the transaction works, the other state is the rollback state. While it is paused, the two states are
- * exchanged. The other state is a copy of an entry, and is allocated outside the arenas, which a flush
+ * While the transaction runs, the table holds its changes, and the other state is what a rollback would
+ * restore. While it is paused and holds no locks, the two states are exchanged, so that other threads do not
+ * see its changes. The other state is a copy of an entry, and is allocated outside the arenas, which a flush
  * resets.
  *
  * A collection that is edited in place gets no read view, because then every edit would copy pages. Instead
@@ -59,8 +60,9 @@ blitzdb_status bzd_tracked_key_save(struct bzd_tracked_key *tracked);
  */
 blitzdb_status bzd_tracked_key_build_other(struct bzd_tracked_key *tracked, bool is_for_exchange);
 /**
- * Records the reverse of an edit of one element that the caller is about to make. If the element has a name,
- * the reverse edit does no harm when the edit is not made after all. It may return NO_MEMORY.
+ * Records the reverse of an edit of one element that the caller is about to make. If the type finds its
+ * elements by name (unlike a list), the reverse edit is harmless even if the caller then does not make the
+ * edit. It may return NO_MEMORY.
  */
 blitzdb_status bzd_tracked_key_prepare_edit(struct bzd_tracked_key *tracked, const struct bzd_value *value,
                                             const struct bzd_edit *edit, const struct bzd_found *found);

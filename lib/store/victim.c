@@ -5,19 +5,19 @@
 #include "store/shard_deadlines.h"
 
 enum {
-    BUCKETS_MAX = 64,        /* looked at in one search, under one lock: some 400 entries */
-    BUCKET_ENTRIES_MAX = 64, /* of one bucket; what is behind them has its turn another time */
-    TTL_VICTIMS = 4,         /* of a sample, at most: an eighth */
-    DRAWS_MAX = 4,           /* how often one search draws a keyspace */
+    BUCKETS_MAX = 64,        /* the buckets that one search reads under one lock: about 400 entries */
+    BUCKET_ENTRIES_MAX = 64, /* read from one bucket; any further entries are skipped */
+    TTL_VICTIMS = 4,         /* the most victims taken from one sample, which is an eighth of it */
+    DRAWS_MAX = 4,           /* the most random keyspaces that one search tries */
 };
 
 enum kind { BY_NOTHING, BY_USE, BY_CHANCE, BY_EXPIRY };
 
-/** What a policy looks at. */
+/** The properties of an eviction policy. */
 struct policy {
     enum kind kind;
     bool is_volatile;
-    unsigned forgetting; /* of eight proven entries that were not used, so many lose the mark */
+    unsigned forgetting; /* the chance, in eighths, that an unused entry loses BZD_MARK_PROVEN */
 };
 
 /* In the order of enum blitzdb_eviction. */
@@ -50,14 +50,14 @@ bool bzd_victim_is_eligible(const struct bzd_table *table, uint64_t hash, bzd_re
            (policy->kind != BY_USE || bzd_table_marks(table, hash, ref) == 0);
 }
 
-/** A search and where it is. */
+/** The state of a search for victims. */
 struct looking {
     struct bzd_victims *search;
     struct bzd_shard *shard;
     struct bzd_partition *partition; /* the partition that is being read */
     const struct policy *policy;
     unsigned sample_end; /* The sample of this partition is complete at this number of entries. */
-    bzd_ref weakest;     /* of those that would have been kept; 0: none */
+    bzd_ref weakest;     /* the least used of the entries that were spared, or 0 */
     unsigned weakest_rank;
     /* The buckets that are left until the search has gone round the table. No entry may be chosen twice. */
     uint32_t buckets_left;
@@ -73,8 +73,10 @@ static bool may_go(const struct looking *looking, bzd_ref ref) {
     return !looking->policy->is_volatile || (*block_of(looking, ref) & BZD_ENTRY_HAS_EXPIRY) != 0;
 }
 
-/** A number from 0 to `bound` - 1, from a linear congruential generator (D. Knuth, MMIX); the high bits are
- * good enough to throw dice. */
+/**
+ * Returns a random number from 0 to `bound` - 1. It uses the high bits of a linear congruential generator (D.
+ * Knuth, MMIX), which are random enough for this purpose.
+ */
 static uint32_t throw_dice(struct bzd_victims *search, uint32_t bound) {
     search->dice = search->dice * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
     return (uint32_t)((search->dice >> 32) * bound >> 32);
@@ -90,7 +92,10 @@ static void note_expiring(void *user, bzd_ref ref) {
     looking->has_expiring |= may_go(looking, ref);
 }
 
-/** Moves to the next bucket that the index names, and returns whether it really has a key with an expiry. */
+/**
+ * Advances to the next bucket that the index of deadlines lists. Returns true if that bucket really has a key
+ * with an expiry.
+ */
 static bool skip_to_expiring(struct looking *looking, uint32_t *bucket) {
     const struct bzd_table *table = &looking->partition->table;
     uint32_t distance = bzd_partition_distance_to_expiring(looking->partition, *bucket);
@@ -127,7 +132,8 @@ static bool find_bucket(struct looking *looking, uint32_t *bucket) {
 }
 
 /**
- * Moves the hand to the end of the next bucket that is worth reading. Returns false at the end of the search.
+ * Moves the hand of the CLOCK algorithm through the next bucket that may hold a victim, and calls `decide`
+ * for its entries. Returns false at the end of the search.
  */
 static bool move_hand(struct looking *looking, bzd_table_clock_fn decide) {
     struct bzd_table *table = &looking->partition->table;
@@ -142,7 +148,10 @@ static bool move_hand(struct looking *looking, bzd_table_clock_fn decide) {
 
 /* -- By use ------------------------------------------------------------------------------------------ */
 
-/** Remembers the entry with the fewest merits: being used counts more than having been. */
+/**
+ * Remembers the entry that is least worth keeping. A recent use (BZD_MARK_USED) counts for more than an
+ * earlier use (BZD_MARK_PROVEN).
+ */
 static void note_weakest(struct looking *looking, bzd_ref ref, unsigned marks) {
     unsigned rank = (marks & BZD_MARK_USED) * 2 + (marks & BZD_MARK_PROVEN) / 2;
     if ((looking->weakest != 0 && rank >= looking->weakest_rank) || !may_go(looking, ref))
@@ -160,7 +169,7 @@ static unsigned decide_by_use(void *user, bzd_ref ref, unsigned marks) {
     if (marks == 0) {
         if (may_go(looking, ref)) {
             search->refs[search->count++] = ref;
-            prefetch_entry(looking, ref); /* it is read when it goes */
+            prefetch_entry(looking, ref); /* Evicting the entry will read it. */
         }
         return 0;
     }
@@ -176,12 +185,15 @@ static void search_by_use(struct looking *looking) {
     uint32_t buckets_decided = 0;
     while (search->count < search->wanted && move_hand(looking, decide_by_use))
         buckets_decided++;
-    /* A volatile policy jumps over buckets without expiring keys, which count with the average load. */
+    /* A volatile policy skips buckets without expiring keys. Each counts as an average number of entries. */
     const uint32_t buckets_jumped = table->bucket_count - looking->buckets_left - buckets_decided;
     search->entries_passed += (size_t)(buckets_jumped * table->entry_count / table->bucket_count);
 }
 
-/** Returns nine bits, each of which is set with the chance that the policy forgets a mark. */
+/**
+ * Returns nine bits, each of which is set with the probability that the policy clears an unused entry's
+ * BZD_MARK_PROVEN.
+ */
 static unsigned draw_forgotten(struct bzd_victims *search) {
     const unsigned forgetting = policies[search->eviction].forgetting, bits = throw_dice(search, 1u << 27);
     BZD_ASSERT(forgetting == 1 || forgetting == 2);
@@ -207,7 +219,9 @@ size_t bzd_victim_skip(struct bzd_victims *search, size_t count) {
 
 /* -- By expiry --------------------------------------------------------------------------------------- */
 
-/** Keeps the entries of the sample that expire first, the very first one in front. */
+/**
+ * Adds an entry to the victims if it is among the first of the sample to expire. They are sorted by expiry.
+ */
 static void keep_first(struct looking *looking, bzd_ref ref, int64_t expire_at_ms) {
     struct bzd_victims *search = looking->search;
     size_t most = search->wanted < TTL_VICTIMS ? search->wanted : TTL_VICTIMS;
@@ -256,7 +270,7 @@ static void collect(void *user, bzd_ref ref) {
         entries->refs[entries->count++] = ref;
 }
 
-/** One entry of each bucket from a random one on. */
+/** Chooses one random entry from each of several consecutive buckets, starting at a random bucket. */
 static void search_by_chance(struct looking *looking) {
     struct bzd_victims *search = looking->search;
     const struct bzd_table *table = &looking->partition->table;
@@ -312,7 +326,7 @@ static struct bzd_partition *partition_at(struct bzd_shard *shard, enum bzd_tota
     }
 }
 
-/** Goes to the partition of one of the shard's candidates, which is drawn at random. */
+/** Chooses a random partition of the shard for the search, weighted by its number of evictable keys. */
 static void draw_partition(struct looking *looking, uint64_t candidates) {
     struct bzd_victims *search = looking->search;
     uint64_t rank = throw_dice(search, candidates < UINT32_MAX ? (uint32_t)candidates : UINT32_MAX);
@@ -352,7 +366,8 @@ void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard) {
     }
     if (kind == BY_EXPIRY && candidates < BZD_TTL_SAMPLE_MIN && search->count > 1)
         search->count = 1;
-    /* If everything is in use, the weakest entry goes: finding a better one would be no bounded work. */
+    /* If all entries seen are in use, evict the least used one, because a longer search would be unbounded.
+     */
     if (search->count == 0 && looking.weakest != 0 && !(search->spares_used && looking.buckets_left == 0))
         search->refs[search->count++] = looking.weakest;
 }
