@@ -14,7 +14,7 @@ static blitzdb_status admit_to_section(const blitzdb *db, size_t growth) {
         return bzd_refuse(db, "the section only reads; begin one that writes");
     if (growth == 0 || section->passes_limit || bzd_evict_has_room(section->core, growth))
         return BLITZDB_OK;
-    /* The section may have flushed to make room. */
+    /* The section may have flushed a keyspace to make room, so free the flushed keys now. */
     while (bzd_flush_await_piece(&section->core->store) > 0 && !bzd_evict_has_room(section->core, growth))
         continue;
     bool may_grow = bzd_evict_has_room(section->core, growth) ||
@@ -29,7 +29,7 @@ blitzdb_status bzd_admit(const blitzdb *db, size_t growth) {
     if (status != BLITZDB_OK)
         return status;
     status = bzd_evict_make_room(db->core, growth);
-    /* What only frees, or adds an expiry, is never refused. */
+    /* A write that only frees memory or sets an expiry is never refused for lack of memory. */
     return growth == 0 ? BLITZDB_OK : status;
 }
 

@@ -9,14 +9,15 @@
 #include "write/section.h"
 
 /**
- * Admits a write that adds `growth` bytes of keys and values. Growth 0 stands for a write that frees memory,
- * or adds so little that it is never refused. Returns INVALID in a read-only section.
+ * Checks that a write may proceed, and makes room for the `growth` bytes of keys and values that it adds. A
+ * `growth` of 0 means that the write frees memory, or adds so little that it is never refused for memory.
+ * Returns MEMORY_LIMIT if there is no room, INVALID in a read-only section, or the log's refusal.
  */
 blitzdb_status bzd_admit(const blitzdb *db, size_t growth);
 
 /**
- * Makes room after a write that may have exceeded the memory limit. In a section it does nothing, because the
- * end of the section makes room.
+ * Evicts keys, if necessary, after a write that may have exceeded the memory limit. In a section it does
+ * nothing, because the end of the section makes room.
  */
 void bzd_admit_after_write(const blitzdb *db);
 
@@ -26,8 +27,10 @@ void bzd_admit_after_write(const blitzdb *db);
  */
 void bzd_admit_after_expiry(const blitzdb *db, uint64_t claim_before);
 
-/** Makes room, unless the handle is a section's, and returns true if a write may add memory. This is for a
- * write that learns how much it adds only under its locks. */
+/**
+ * Evicts down to the memory limit, unless the handle belongs to a section. Returns true if a write may add
+ * memory. This is for a write that learns how much it adds only under its locks.
+ */
 bool bzd_admit_may_grow(const blitzdb *db);
 
 #endif

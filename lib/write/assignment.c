@@ -54,7 +54,8 @@ bool bzd_assignment_may_name_source(struct bzd_txn *txn, const struct bzd_txn_ke
 
 /**
  * Returns true if a record should name the source of a copy. Such a record interrupts a parallel replay, so a
- * tiny collection is repeated instead. A replica of release 0.1.1 gets only the copies that it always got.
+ * tiny collection is repeated instead. A replica of release 0.1.1 gets a COPY record only for a large
+ * collection, as in that release.
  */
 static bool is_worth_naming(const struct bzd_assignment *assignment, const struct bzd_core *core) {
     enum { SAVED_BYTES_MIN = 128 };
@@ -79,7 +80,7 @@ static blitzdb_status choose_record(struct bzd_txn *txn, struct bzd_assignment *
     if (assignment->is_one_record || !is_large(assignment) || checkpoint->window == BZD_WINDOW_OPENING)
         return bzd_record_of_collection(&assignment->value, edits, record);
     const bool has_parts = bzd_parts_log_is_valid(&assignment->parts, core);
-    /* Parts that are logged here get no FORGET after a rollback, and would stay in the followers' memory. */
+    /* A rollback would log no FORGET record for parts logged here, so followers would never free them. */
     if (!has_parts && core->uses_consensus && bzd_is_optimistic(db))
         return bzd_record_of_collection(&assignment->value, edits, record);
     blitzdb_status status =

@@ -2,9 +2,10 @@
  * @file
  * @brief Assigns a complete collection to a key, with records that are valid wherever a replay begins.
  *
- *     another key's     COPY, which names that key; a running snapshot gets that key as it is now
- *     a small one       MAKE, with all its elements
- *     any other         PART records, if possible before any key is locked, and then ADOPT (parts_log.h)
+ * The collection of another key is logged as a COPY record, which names that key. A running snapshot then
+ * gets the current state of that key. A small collection is logged as a MAKE record with all its elements.
+ * Any other collection is logged as PART records, if possible before any key is locked, followed by an ADOPT
+ * record (parts_log.h).
  */
 #ifndef BZD_ASSIGNMENT_H
 #define BZD_ASSIGNMENT_H
@@ -20,7 +21,7 @@ struct bzd_assignment {
     bool is_one_record;
     /** The key of the same transaction that holds the collection, or NULL. */
     const struct bzd_txn_key *source;
-    struct bzd_parts_log parts; /**< The caller ends it if it has called bzd_assignment_prepare(). */
+    struct bzd_parts_log parts; /**< After bzd_assignment_prepare(), call bzd_parts_log_end() on this. */
 };
 
 /**
@@ -30,7 +31,7 @@ bool bzd_assignment_can_fit(const struct bzd_assignment *assignment, const blitz
 
 /**
  * Logs the parts of a large collection while no key is locked. It does nothing in a section that is not
- * paused. A failure is ignored here, because staging tries again.
+ * paused. A failure is ignored here, because bzd_assignment_stage() tries again.
  */
 void bzd_assignment_prepare(struct bzd_assignment *assignment, const blitzdb *db);
 

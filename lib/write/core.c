@@ -42,7 +42,8 @@ void bzd_core_report_expired(struct bzd_core *core, struct bzd_shard *shard, uns
 }
 
 void bzd_core_set_codec(struct bzd_core *core, const blitzdb_codec *codec) {
-    /* The reason is never cleared, because a codec may keep working after it has been turned off. */
+    /* The slow path is never turned off again, because compressed values may remain after the codec is
+     * removed. */
     for (unsigned i = 0; i < BZD_FAST_PATHS && codec != NULL; i++)
         bzd_fast_path_set_slow_reason(&core->fast_paths->of[i], BZD_SLOW_PATH_CODEC, true);
     bzd_dictionaries_set_codec(&core->store.dictionaries, codec);

@@ -26,7 +26,7 @@
 #include "store/compact.h"
 #include "write/fast_path.h"
 
-/** Values of ::blitzdb_durability. */
+/** The number of values of ::blitzdb_durability. */
 enum { BZD_DURABILITIES = BLITZDB_DURABILITY_ALWAYS + 1 };
 
 struct bzd_core;
@@ -39,9 +39,9 @@ struct bzd_section;
  */
 struct blitzdb {
     struct bzd_core *core;
-    unsigned keyspace;           /**< as selected, not as stored */
-    unsigned durability;         /**< of writes that do not say; default: the database's */
-    struct bzd_section *section; /**< that calls through it are part of; NULL: none. See section.h. */
+    unsigned keyspace;           /**< the selected number, not the stored one (store/keyspaces.h) */
+    unsigned durability;         /**< for writes that specify none; DEFAULT means the database's */
+    struct bzd_section *section; /**< the section that this handle's calls run in, or NULL */
     /** The handles of sections and scopes have a fast path that is always refused (fast_path.h). */
     const struct bzd_fast_path *_Atomic fast_path;
     const struct bzd_scope *scope; /**< the transaction, batch or value of this handle, or NULL */
@@ -49,7 +49,7 @@ struct blitzdb {
     const char **refusal;
 };
 
-/** How far a replica has applied the changes of its primary. */
+/** How far a replica has got in applying the changes of its primary. */
 struct bzd_replica {
     _Atomic uint64_t complete_to; /**< `position` once the snapshot is complete, and 0 before that */
     _Atomic int64_t sweep_ms;     /**< No later change needs a key that had expired by this time. */
@@ -71,7 +71,7 @@ struct bzd_replica {
     _Atomic bool needs_other_keys;
 };
 
-/** The calls of blitzdb/wait.h that were given a timeout. */
+/** Counters for the calls of blitzdb/wait.h that were given a timeout. */
 struct bzd_waits {
     _Atomic uint64_t calls;   /**< see waiting/closing.c */
     _Atomic uint64_t queued;  /**< calls that are in the queues of their keys */
@@ -91,11 +91,11 @@ struct bzd_reclaim {
     uint64_t limit_bytes;   /**< the limit that the other fields belong to */
     uint64_t last_bytes;    /**< the footprint after the last write that helped */
     uint64_t planned_claim; /**< the claimed bytes when runs were last chosen */
-    uint64_t piece_credit;  /**< what one piece of the pass adds to the threshold */
+    uint64_t piece_credit;  /**< what each piece of compaction adds to `threshold_bytes` */
     uint64_t credit_left;   /**< what the rest of the pass may add to the threshold */
-    bool has_passed;        /**< A pass has ended, and the footprint has not outgrown its gain yet. */
+    bool has_passed;        /**< A pass has ended, and the memory that it freed is not used up yet. */
     unsigned plans_left;    /**< the compaction plans that may still follow the last compression */
-    unsigned next_arena;    /**< the arena that gives idle pages back next */
+    unsigned next_arena;    /**< the next arena to return idle pages to the system */
     struct bzd_compaction pass;
 };
 
@@ -126,26 +126,26 @@ struct bzd_core {
     uint64_t snapshot_min_changes;
     uint64_t snapshot_log_bytes;
     bool has_thread; /**< the background thread runs */
-    bool has_log;    /**< writes are logged at all times */
+    bool has_log;    /**< The database has a WAL, so writes are always logged. */
     /** The log has no files (log/consensus_log.h), and the database is a replica while it is a follower. */
     bool uses_consensus;
-    char *dir; /**< NULL: memory only */
+    char *dir; /**< NULL if the database is only in memory */
     blitzdb_file *lock_file;
     struct bzd_recovery_result recovered;
-    /* atomic; every call reads them, so they stand apart from what calls write */
+    /* atomic; every call reads these, so they are kept apart from the fields that calls write */
     _Atomic uint64_t memory_limit;
     _Atomic uint32_t eviction;
-    _Atomic bool tracks_use; /**< there is a limit, and its policy asks which entries are used */
+    _Atomic bool tracks_use; /**< There is a memory limit, and the policy is LRU or LFU. */
     _Atomic bool is_replica; /**< The database admits no writes. */
-    /* locks of their own */
+    /* These have their own locks. */
     struct bzd_store store;
-    struct bzd_log log; /**< without `has_log` used only while a snapshot is written */
+    struct bzd_log log; /**< Without `has_log`, it is used only while a snapshot is written. */
     struct bzd_orders orders;
     struct bzd_checkpoint checkpoint;
     struct bzd_compaction compaction;
     struct bzd_reclaim reclaim;
     /* guarded by all shards' write locks; read under any of them */
-    bool logging;           /**< writes append records now */
+    bool logging;           /**< Writes append records now; but see bzd_core_set_replica(). */
     bool logs_whole_values; /**< No record of format 7 may be written; see blitzdb_format_limit(). */
     uint32_t unique_indexes_made;
     /* atomic */
@@ -162,7 +162,7 @@ struct bzd_core {
     /** The log position of the newest write that relies on an interval sync; see txn_log.c. */
     _Atomic uint64_t interval_position;
     _Atomic uint64_t values; /**< a counter that numbers the collections without a key */
-    _Atomic uint64_t random; /**< counter behind the choice of random keys */
+    _Atomic uint64_t random; /**< the counter that bzd_random() hashes */
     struct bzd_waits waits;
     struct bzd_large_changes large_changes;
     /* guarded by `wake_mutex` */
@@ -171,7 +171,8 @@ struct bzd_core {
     bool stopping;
     struct bzd_thread thread;
     struct bzd_pace compression_pace;
-    /* Only the thread whose end closes the database uses these fields (BLITZDB_OPEN_WITH_THREAD). */
+    /* With BLITZDB_OPEN_WITH_THREAD, the database closes when its owning thread exits. Only that thread uses
+     * these fields. */
     struct bzd_thread_end owner;
     blitzdb_txn *own_txn;         /**< the transaction that this thread has open */
     blitzdb_section *own_section; /**< the section that this thread has open */
@@ -197,25 +198,28 @@ static inline void bzd_core_set_replica(struct bzd_core *core, bool is_replica) 
     core->is_replica = is_replica;
 }
 
-/** Checks a handle of any kind. The caller must return any status other than OK unchanged. */
+/**
+ * Checks a handle of any kind. Returns INVALID for NULL, and FORKED in a forked child process. The caller
+ * must return any status other than OK unchanged.
+ */
 static inline blitzdb_status bzd_enter_any(const blitzdb *db) {
     if (db == NULL)
         return BLITZDB_INVALID;
     return db->core->fast_paths->is_alive == 1 ? BLITZDB_OK : BLITZDB_FORKED;
 }
 
-/* The reasons that inline functions give. As literals, they would be in the shared library more than once. */
+/* Texts that inline functions pass to bzd_refuse(). As literals, they would be duplicated in the library. */
 extern const char bzd_reason_needs_database[], bzd_reason_needs_no_section[], bzd_reason_batch_cannot_read[],
     bzd_reason_key_outside_section[], bzd_reason_key_outside_transaction[];
 
-/** Returns INVALID for a call that this handle cannot take, and keeps the reason, which is a static text. */
+/** Stores `reason`, a static text, for blitzdb_handle_error(), and returns INVALID. */
 static inline blitzdb_status bzd_refuse(const blitzdb *db, const char *reason) {
     if (db->refusal != NULL)
         *db->refusal = reason;
     return BLITZDB_INVALID;
 }
 
-/** Works like bzd_enter_any(), but also refuses the handle of a scope. */
+/** Works like bzd_enter_any(), but also refuses the handle of a scope (a transaction, batch or value). */
 static inline blitzdb_status bzd_enter(const blitzdb *db) {
     if (db != NULL && db->scope != NULL)
         return bzd_refuse(db, bzd_reason_needs_database);
@@ -226,7 +230,7 @@ static inline bool bzd_size_is_valid(const void *data, size_t size) {
     return data != NULL || size == 0;
 }
 
-/** Checks key arguments: INVALID or TOO_LARGE. */
+/** Returns TOO_LARGE if `size` exceeds the maximum, INVALID if `data` is NULL but `size` is not 0, or OK. */
 static inline blitzdb_status bzd_check_bytes(const void *data, size_t size) {
     if (size > BLITZDB_SIZE_MAX)
         return BLITZDB_TOO_LARGE;
@@ -247,7 +251,7 @@ static inline uint64_t bzd_ms_since(const struct bzd_core *core, uint64_t then_n
     return (core->env.monotonic_ns(core->env.user) - then_ns) / 1000000;
 }
 
-/** Notes that an entry is used, for the policies that want to know. Its shard is locked. */
+/** Marks an entry as used, if the eviction policy is LRU or LFU. The entry's shard is locked. */
 static inline void bzd_touch(struct bzd_core *core, struct bzd_shard *shard, unsigned keyspace, uint64_t hash,
                              bzd_ref ref) {
     if (atomic_load_explicit(&core->tracks_use, memory_order_relaxed))
@@ -267,7 +271,7 @@ void bzd_core_report_expired(struct bzd_core *core, struct bzd_shard *shard, uns
  */
 void bzd_core_free_detached(struct bzd_core *core);
 
-/** A well-mixed number from a counter, under the database's secret. */
+/** Returns a pseudorandom number, which is the hash of a counter under the database's secret key. */
 static inline uint64_t bzd_random(struct bzd_core *core) {
     uint64_t count = atomic_fetch_add_explicit(&core->random, 1, memory_order_relaxed);
     return bzd_hash(&core->store.hash_key, BLITZDB_KEYSPACES_MAX, bzd_slice_of(&count, sizeof count));

@@ -71,7 +71,10 @@ static inline bool fits_in_place(const struct direct_write *write, const struct 
                                          : (old->expire_at_ms != 0) == (next->expire_at_ms != 0));
 }
 
-/** Does all that can fail. `ref_out` receives the new entry, unless the old one is changed in place. */
+/**
+ * Does every step that can fail: allocating and logging. `ref_out` receives the new entry, unless the old one
+ * will be changed in place.
+ */
 static blitzdb_status prepare(const struct direct_write *write, const struct bzd_entry *next, bool has_value,
                               bzd_ref *ref_out, uint64_t *position_out) {
     const struct bzd_spot *spot = &write->spot;
@@ -101,7 +104,7 @@ static inline void publish(struct direct_write *write, const struct bzd_entry *n
     struct bzd_shard *shard = spot->shard;
     if (ref == 0) {
         bzd_shard_note_put(shard, spot->hash);
-        if (has_value && next->value.size > 0) { /* The bytes may be those of the present value. */
+        if (has_value && next->value.size > 0) { /* The new value may overlap the current one. */
             memmove((void *)(uintptr_t)write->entry.value.data, next->value.data, next->value.size);
             bzd_shard_mark_overwritten(shard, write->ref);
         }
@@ -119,8 +122,8 @@ static inline void publish(struct direct_write *write, const struct bzd_entry *n
 }
 
 /**
- * Gives the key its next state unless `status` is set already, and unlocks the shard. Without `has_value`
- * only the expiry changes. Returns false if the write needs a transaction.
+ * Writes `next` to the key unless `write->status` is already an error, and unlocks the shard. Without
+ * `has_value` only the expiry changes. Returns false if the write needs a transaction.
  */
 static bool end(struct direct_write *write, const struct bzd_entry *next, bool has_value,
                 unsigned durability) {

@@ -15,7 +15,7 @@
 
 #include "write/core.h"
 
-/** Implements blitzdb_set_with() for options that have been read. It declines to compare values. */
+/** Implements blitzdb_set_with() for validated options. Returns false for conditions that compare values. */
 bool bzd_direct_write_set(blitzdb *db, struct bzd_slice key, struct bzd_slice value,
                           const blitzdb_set_options *options, blitzdb_status *status_out);
 /** Implements blitzdb_expire_at(). */

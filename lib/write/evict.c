@@ -10,32 +10,35 @@
 #include "write/txn_log.h"
 
 enum {
-    /* Entries that one write evicts beyond those that make room for it, while the data is above the limit. */
+    /* While the data is above the limit, a write that has freed its own size goes on until it has evicted
+     * this many entries. */
     EVICTIONS_MAX = 64,
-    /* This many searches in a row may spare a shard with few keys that are all in use. */
+    /* In this many searches in a row, a shard may be skipped if it has few keys and all are in use. */
     SPARING_SEARCHES = 2,
-    /* A write that fits leaves so much unused, or a sixteenth of the limit if that is less: for small steps
-     * of a table, which it does not announce, and for several threads that take them at once. */
+    /* A write must leave this many bytes free, or a sixteenth of the limit if that is less. The margin
+     * absorbs small steps in the growth of tables, which are not counted in advance, even if several threads
+     * take them at once. */
     MARGIN_BYTES = 4096,
     /* The tables of a shard keep about this much when all of its keys have been evicted. */
     EMPTY_SHARD_BYTES = 3072,
-    /* Once evicting, a write frees this part of the limit more: it has a shard locked and in the cache. */
+    /* A write that evicts frees an extra 1/SPARE_SHARE of the limit, since the shard is locked and cached. */
     SPARE_SHARE = 512,
-    /* A write that holds locks cannot compress, so it may pass the limit by this part and compress
-       afterwards. */
+    /* A write that holds locks cannot compress values, so it may exceed the limit by 1/OVERSHOOT_SHARE and
+     * compress afterwards. */
     OVERSHOOT_SHARE = 64,
-    /* A write that needs this much evicts whole runs of small strings; see defer_victim(). */
+    /* A write that needs this many bytes evicts whole runs (memory/arena.h); see defer_victim(). */
     RUN_DEMAND_MIN = 2 * BZD_SPAN_SIZE,
-    /* At this debt the runs have too few eligible entries, and victims are evicted one by one again. */
+    /* If the debt of defer_victim() reaches this, the runs have too few evictable entries, and victims are
+     * evicted one by one again. */
     DEBT_MAX = 2 * BZD_SPAN_SIZE,
-    /* At least this part of the entries that the hand passes are searched; see extrapolate_debt(). */
+    /* At least one in this many entries that the CLOCK hand passes is examined; see extrapolate_debt(). */
     SAMPLE_SHARE = 24,
-    /* The hand goes at most this part of a round at once, because longer strides lower the hit rate. */
+    /* The CLOCK hand passes at most 1/ROUND_SHARE of a shard's keys at once. More lowers the hit rate. */
     ROUND_SHARE = 5,
     SAMPLE_VICTIMS = 8, /* A search that serves as a sample looks for this many victims. */
 };
 
-/** What one write evicts. */
+/** The state of the eviction that one write performs. */
 struct hunt {
     struct bzd_core *core;
     struct bzd_victims search;
@@ -43,19 +46,19 @@ struct hunt {
     uint64_t freed_bytes;
     size_t evicted;
     blitzdb_status status; /**< the result of the last eviction */
-    int64_t debt_bytes;    /**< the bytes of deferred victims, less those that runs have paid */
+    int64_t debt_bytes;    /**< the bytes of deferred victims, less the bytes evicted from runs */
     bool is_sampling;      /**< The debt has been extrapolated from a search. */
     bool has_deferred;
     uint64_t sampled_entries; /**< the entries that the hand has passed in searches */
-    uint64_t deferred_bytes;  /**< the bytes of the victims that they have deferred, except the first */
+    uint64_t deferred_bytes;  /**< the bytes of the deferred victims, except the first */
 };
 
-/** What a hunt finds in one shard while it holds the shard's lock. */
+/** What one write's eviction finds in a shard while it holds the shard's lock. */
 struct visit {
     bool has_found;
     uint64_t enough_bytes;   /**< The visit ends when the hunt has freed more than this. */
     uint64_t passed_entries; /**< the entries that the hand has searched or skipped */
-    bzd_ref deferred;        /**< the last deferred victim, whose run pays the debt, or 0 */
+    bzd_ref deferred;        /**< the last deferred victim, whose run will be evicted, or 0 */
 };
 
 static uint64_t smaller(uint64_t left, uint64_t right) {
@@ -70,14 +73,14 @@ static uint64_t margin_of(uint64_t limit) {
     return smaller(limit / 16, MARGIN_BYTES);
 }
 
-/** Bytes of blocks and tables that a write of `growth` bytes asks for. */
+/** Returns the memory to reserve for a write of `growth` bytes: its block and a margin for the tables. */
 static uint64_t demand_of(uint64_t limit, size_t growth) {
     if (growth == 0)
         return 0;
     return bzd_arena_block_size(growth + BZD_ENTRY_HEADER_MAX) + margin_of(limit);
 }
 
-/** Returns what counts against the limit. */
+/** Returns the bytes that count against the memory limit. */
 static uint64_t counted_bytes(const struct bzd_core *core) {
     return bzd_store_claimed_bytes(&core->store) +
            atomic_load_explicit(&core->reclaim.overhead_bytes, memory_order_relaxed);
@@ -97,7 +100,10 @@ uint64_t bzd_evict_ceiling(const struct bzd_core *core) {
     return limit == 0 ? UINT64_MAX : minus(limit, overhead);
 }
 
-/** A write of nearly the whole limit must leave room for the tables, or it would evict every key in vain. */
+/**
+ * Returns true if the policy evicts, and `demand` would fit once all keys were evicted. Empty tables keep
+ * some memory. Without that allowance, a write of nearly the whole limit would evict every key in vain.
+ */
 static bool can_make_room(const struct bzd_core *core, uint32_t eviction, uint64_t limit, uint64_t demand) {
     const uint64_t remains =
         smaller(core->store.table_claim, (uint64_t)core->store.shard_count * EMPTY_SHARD_BYTES);
@@ -138,11 +144,11 @@ static bool evict_counted(struct hunt *hunt, struct bzd_shard *shard, bzd_ref re
 }
 
 /**
- * Returns true if a victim is kept for now, and then adds its size to the debt. Small victims are scattered
- * over all runs, so a large value could use their memory only after most other entries had been moved.
- * Instead, whenever the debt reaches the size of a run, the eligible entries of one victim's run are evicted.
- * Small strings thus lose as many bytes as the search asks for, and keys of other sizes and types keep their
- * share.
+ * Postpones the eviction of a small string, adds its size to the *debt* (bytes that must still be evicted),
+ * and returns true. Returns false if the victim must be evicted now. Small victims are scattered over all
+ * runs, so a large value could use their memory only after most other entries had been moved. Instead,
+ * whenever the debt reaches the size of a run, the eligible entries of one victim's run are evicted. Small
+ * strings thus lose as many bytes as the search asks for, and keys of other sizes and types keep their share.
  */
 static bool defer_victim(struct hunt *hunt, const struct bzd_shard *shard, struct visit *visit, bzd_ref ref,
                          uint64_t size) {
@@ -156,7 +162,10 @@ static bool defer_victim(struct hunt *hunt, const struct bzd_shard *shard, struc
     return true;
 }
 
-/** Evicts an entry of the paying run if it is eligible. Returns false when no more bytes are wanted. */
+/**
+ * Evicts an entry of the run that was chosen to reduce the debt, if the policy allows that. Returns false
+ * when no more bytes are wanted, or if the eviction fails.
+ */
 static bool pay_debt(void *user, const struct bzd_spot *spot, bzd_ref ref) {
     struct hunt *hunt = user;
     const uint8_t *block = bzd_arena_at(spot->shard->arena, ref);
@@ -197,10 +206,10 @@ static bool wants_more(const struct hunt *hunt, const struct visit *visit) {
 }
 
 /**
- * Moves the hand further in a shard whose small victims were deferred. Finding each small victim only to add
- * its size to the debt would cost as much as evicting it. So the hand skips the buckets that hold only small
- * strings, and the debt grows as it did for the entries that were searched. All other buckets are searched,
- * so collections and large strings keep their share of the evictions.
+ * Moves the CLOCK hand further in a shard whose small victims were deferred. Finding each small victim only
+ * to add its size to the debt would cost as much as evicting it. So the hand skips the buckets that hold only
+ * small strings, and the debt grows as it did for the entries that were searched. All other buckets are
+ * searched, so collections and large strings keep their share of the evictions.
  */
 static void extrapolate_debt(struct hunt *hunt, struct bzd_shard *shard, struct visit *visit) {
     const uint64_t end =
@@ -269,8 +278,8 @@ static struct bzd_shard *shard_of_earliest(struct hunt *hunt, uint32_t index) {
 static blitzdb_status evict_some(struct hunt *hunt) {
     struct bzd_core *core = hunt->core;
     /*
-     * The index is a local copy, because other threads could otherwise take the turn of the only shard with
-     * candidates.
+     * Use a local copy of the index. With the shared one, other threads could advance it past the only shard
+     * that has evictable keys.
      */
     uint32_t index = atomic_fetch_add(&core->evict_shard, 1);
     for (uint32_t skipped = 0, searches = 0; skipped < core->store.shard_count; index++) {
@@ -309,8 +318,9 @@ static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t dema
 }
 
 /**
- * Compresses values, and returns true if the write fits now, or if it has freed what it owes. It need not
- * free its margin, which could take long when only recompression is left.
+ * Compresses values, and returns true if the write fits now, or if compression has freed `owed` bytes. The
+ * part of `owed` that is only the margin (MARGIN_BYTES) need not be freed, which could take long when only
+ * recompression is left.
  */
 static bool compress_for(struct bzd_core *core, uint64_t limit, uint64_t demand, uint64_t owed,
                          bool may_evict) {
@@ -328,9 +338,9 @@ static bool compress_for(struct bzd_core *core, uint64_t limit, uint64_t demand,
 }
 
 /**
- * Returns by how much the data has passed the limit since the last eviction. Sections and some other writes
- * do not announce their growth. An older excess, as after lowering the limit, is removed only step by step.
- * So is the excess that a new compression dictionary has caused.
+ * Returns the bytes above the limit that were added since the last eviction by writes that do not declare
+ * their growth in advance, such as sections. The result leaves out an older excess, as after lowering the
+ * limit, and the memory of a new compression dictionary. Those are evicted only step by step.
  */
 static uint64_t unannounced_growth(struct bzd_core *core, uint64_t claimed) {
     if (bzd_compression_is_active(&core->store))
@@ -341,13 +351,13 @@ static uint64_t unannounced_growth(struct bzd_core *core, uint64_t claimed) {
 /**
  * Evicts until `demand` fits, or until at least `owed` bytes have been freed.
  *
- * Why the limit holds: a write is let in if its demand fits, or if it has freed as much itself. So the first
- * that finds no room keeps the sum as it is, and only writes that looked at the same moment and found the
- * same room can pass the limit, each by what it adds. Tables count before they grow. `owed` also covers
- * growth that no write has announced.
+ * A write is admitted if its demand fits, or if it has freed at least as much as it adds. So a write that
+ * finds no room does not raise the total. The limit can be exceeded only by concurrent writes that all saw
+ * the same free room, each by what it adds. Tables are counted before they grow. `owed` also covers growth
+ * that no write has announced.
  */
 static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t demand, uint64_t owed) {
-    uint32_t eviction = atomic_load(&core->eviction); /* once: it may change meanwhile */
+    uint32_t eviction = atomic_load(&core->eviction); /* Read it once, because it may change. */
     if (collect_dropped(core, limit, demand, owed) ||
         (bzd_compression_is_active(&core->store) &&
          compress_for(core, limit, demand, owed, eviction != BLITZDB_EVICTION_NONE)) ||
@@ -360,7 +370,7 @@ static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t 
     struct hunt hunt = {.core = core};
     hunt.search.eviction = eviction;
     hunt.search.dice = bzd_random(core);
-    /* The debt begins at a random amount, which on average makes up for what is left unpaid at the end. */
+    /* The debt begins at a random amount. On average that offsets the debt that remains at the end. */
     const bool evicts_runs = owed >= RUN_DEMAND_MIN && !bzd_eviction_is_ordered(eviction);
     hunt.debt_bytes = evicts_runs ? (int64_t)(hunt.search.dice % BZD_SPAN_SIZE) : DEBT_MAX;
     while (hunt.evicted < EVICTIONS_MAX || hunt.freed_bytes < owed) {
@@ -403,7 +413,7 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
 
 bool bzd_evict_round(struct bzd_core *core) {
     const uint64_t limit = core->memory_limit;
-    /* Given time, compression may still make the data fit, so then only writes evict. */
+    /* With compression, only writes evict, because compression may yet make the data fit. */
     if (core->eviction == BLITZDB_EVICTION_NONE || core->is_replica ||
         bzd_compression_is_active(&core->store))
         return false;
@@ -412,7 +422,8 @@ bool bzd_evict_round(struct bzd_core *core) {
 }
 
 void bzd_evict_fit_after_load(struct bzd_core *core) {
-    /* Maintenance will probably renew the dictionary, which has seen only the first part of the data. */
+    /* Leave room for a new dictionary. Maintenance will probably train one, because the current one was
+     * trained on only the first part of the data. */
     enum { ROOM_SHARE = 64, RENEWAL_BYTES = 2 << 20 };
     const size_t room = core->memory_limit / ROOM_SHARE + RENEWAL_BYTES;
     if (core->memory_limit == 0 || !bzd_compression_is_active(&core->store))

@@ -21,12 +21,15 @@ bool bzd_evict_has_room(const struct bzd_core *core, size_t growth);
 bool bzd_evict_can_make_room(const struct bzd_core *core, size_t growth);
 /** Evicts until `growth` bytes fit. Returns MEMORY_LIMIT if nothing more may be evicted. */
 blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth);
-/** Returns the claimed bytes up to which the store stays within the limit, or UINT64_MAX without a limit. */
+/**
+ * Returns the highest bzd_store_claimed_bytes() that is within the memory limit, or UINT64_MAX without one.
+ */
 uint64_t bzd_evict_ceiling(const struct bzd_core *core);
 
 /**
- * Frees the slack that compression has left during a load, and recompresses until the data fits beside the
- * remaining overhead. Otherwise the first writes would evict keys that fitted before. It evicts nothing.
+ * Returns the memory that compression has freed during a load to the system, and recompresses values until
+ * the data and the allocator's overhead fit within the limit. Otherwise the first writes would evict keys
+ * that fitted before. It evicts nothing.
  */
 void bzd_evict_fit_after_load(struct bzd_core *core);
 

@@ -19,9 +19,9 @@ enum {
     COST_PAGE = 128,
     COST_MAPPING = 8192,
     BYTES_PER_COST = 256,
-    PIECE_COST_MAX = 256,   /* This is what a reader may have to wait for: some tens of microseconds. */
+    PIECE_COST_MAX = 256,   /* A reader may wait for one piece, some tens of microseconds. */
     ROUND_COST_MAX = 32768, /* This is about half a millisecond. */
-    PAGES_PER_PIECE = 16,   /* the limit for one collection */
+    PAGES_PER_PIECE = 16,   /* the most pages of one collection that a piece processes */
 };
 
 struct piece {
@@ -33,7 +33,7 @@ struct piece {
     uint64_t mappings;
     uint32_t cost;
     uint32_t removed; /**< the number of keys removed from `partition` */
-    bool has_failed;  /**< Memory or the log refused a removal, so trying again at once would not help. */
+    bool has_failed;  /**< A removal failed for memory or in the log, so an immediate retry is useless. */
 };
 
 /** Reports that expired elements were removed, and removes the entry if they were its last elements. */
@@ -72,7 +72,10 @@ static blitzdb_status list_expired(const struct bzd_value *value, int64_t now_ms
     return status;
 }
 
-/** Calls bzd_tree_expire(), and logs the record that lists the removed elements. */
+/**
+ * Calls bzd_tree_expire(), and logs `record`, which lists the removed elements. Returns false, and logs
+ * nothing, if the log has no room or bzd_tree_expire() returns false.
+ */
 static bool expire_as_recorded(const struct piece *piece, struct bzd_value *value,
                                const struct bzd_record *record) {
     struct bzd_log *log = &piece->core->log;
@@ -162,7 +165,7 @@ static bool is_over(struct piece *piece) {
     return piece->cost >= PIECE_COST_MAX;
 }
 
-/** Removes what is due in a range. What the piece has no time for goes back into the index. */
+/** Removes what is due in a range. Entries for which the piece has no time left go back into the index. */
 static void visit_range(struct piece *piece, enum bzd_deadline_kind kind, uint32_t range) {
     struct bzd_shard *shard = piece->shard;
     struct bzd_due_entries due;
@@ -225,7 +228,8 @@ static bool visit_next(struct piece *piece, enum bzd_deadline_kind kind) {
 static int64_t removal_ms(const struct bzd_core *core, int64_t now_ms) {
     if (core->store.attachments.keeps_expired)
         return 0;
-    /* A replica must not use its own clock, or it could remove a key that a change in transit keeps alive. */
+    /* A replica must not use its own clock, or it could remove a key whose expiry the primary has extended in
+     * a change that is still in transit. */
     return core->is_replica ? core->replica.sweep_ms : now_ms;
 }
 

@@ -2,7 +2,7 @@
  * @file
  * @brief Removes keys and elements of collections when their deadlines have come.
  *
- * No lock is held by the callers, and several threads may call at once.
+ * The callers must hold no lock, and several threads may call at once.
  */
 #ifndef BZD_EXPIRE_H
 #define BZD_EXPIRE_H
@@ -15,8 +15,10 @@ bool bzd_expire_round(struct bzd_core *core);
 /** Returns the Unix time before which a round would remove nothing, or ::BZD_NEVER. */
 int64_t bzd_expire_next_ms(const struct bzd_core *core);
 
-/** Removes all expired elements after a recovery. The recovery has brought them back, and with them any large
- * collection that has no other elements. */
+/**
+ * Removes all expired elements of collections after a recovery. Replay restores elements that had expired,
+ * and even whole large collections that contain only such elements.
+ */
 void bzd_expire_elements(struct bzd_core *core);
 
 #endif

@@ -1,7 +1,7 @@
 /**
  * @file
  * @brief The data that the fast path of a call on one string needs to find its shard. Each of the first few
- * stored keyspaces (see store/keyspaces.h) has its own.
+ * stored keyspaces (see store/keyspaces.h) has its own copy of this data.
  *
  * A fast path without shards is *closed*, and sends the call along the general path. That is so if the handle
  * belongs to a section, if the processor has no AES, and in a forked child, which finds this memory wiped.
@@ -20,8 +20,8 @@
 enum { BZD_FAST_PATHS = BZD_ENTRY_KEYSPACE_MASK };
 
 /**
- * The reasons why a write must do more than the fast path. For the reasons below ::BZD_SLOW_PATH_LIMIT, the
- * fast path makes one more call and goes on.
+ * Bits for the reasons why a write needs extra work. With only VIEW or CODEC set, a write stays on the fast
+ * path and makes one more call.
  */
 enum bzd_slow_path_reason {
     BZD_SLOW_PATH_VIEW = 1,

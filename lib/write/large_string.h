@@ -8,7 +8,9 @@
 #include "write/parts_log.h"
 #include "write/txn.h"
 
-/** A large string that is being set. It is zeroed at first, and bzd_large_string_end() must follow. */
+/**
+ * A large string that is being set. The caller zeroes it first, and must call bzd_large_string_end() last.
+ */
 struct bzd_large_string {
     struct bzd_string_blob *blob;     /**< the copy of the value, or NULL if the value was not prepared */
     struct bzd_string_blob *replaced; /**< the key's old value, which is freed after the key is unlocked */
@@ -17,7 +19,7 @@ struct bzd_large_string {
     bool is_joined; /**< The transaction's record uses the parts. The caller clears it if the commit fails. */
 };
 
-/** Returns true if a value of this size should be prepared. */
+/** Returns true if a value of this size should be written with bzd_large_string_prepare(). */
 static inline bool bzd_large_string_applies(const blitzdb *db, size_t size) {
     return size >= BLITZDB_LARGE_CHANGE_BYTES && db->core->uses_consensus && db->section == NULL;
 }
@@ -28,7 +30,7 @@ void bzd_large_string_prepare(struct bzd_large_string *large, const blitzdb *db,
 /** Works like bzd_change_set() for a prepared value. */
 blitzdb_status bzd_large_string_stage(struct bzd_large_string *large, struct bzd_txn *txn,
                                       struct bzd_txn_key *txn_key, const blitzdb_set_options *options);
-/** Releases everything after the transaction has ended. */
+/** Drops the references to both blobs and ends the parts. Call it after the transaction has ended. */
 void bzd_large_string_end(struct bzd_large_string *large, struct bzd_core *core);
 
 #endif

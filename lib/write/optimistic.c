@@ -11,7 +11,10 @@ static void note_deadline(struct bzd_section *section, int64_t due_ms) {
         section->optimistic->due_ms = due_ms;
 }
 
-/** Notes whether the key is present, and lowers the transaction's `due_ms` to the next expiry in the key. */
+/**
+ * Records whether the key is present, and lowers the transaction's `due_ms` to the next time at which the key
+ * or one of its elements expires.
+ */
 static void note_presence(struct bzd_section *section, struct bzd_tracked_key *tracked) {
     const uint8_t *block = bzd_tracked_key_entry(tracked);
     tracked->watch.was_present =
@@ -62,7 +65,9 @@ static struct bzd_tracked_key *find(const struct bzd_optimistic *optimistic, con
     return tracked;
 }
 
-/** Creates a tracked key in the transaction's room, or else on the heap. Returns NULL if there is no memory.
+/**
+ * Creates a tracked key in the transaction's preallocated `room`, or else on the heap. Returns NULL if there
+ * is no memory.
  */
 static struct bzd_tracked_key *create(struct bzd_optimistic *optimistic, const blitzdb_env *env,
                                       const struct bzd_spot *spot, struct bzd_slice key) {
@@ -152,8 +157,8 @@ static blitzdb_status use_all(struct bzd_optimistic *optimistic) {
 /* -- Locks ------------------------------------------------------------------------------------------- */
 
 /**
- * Takes the shard locks that the transaction still needs. It does not wait for a lock that is out of order,
- * and returns false if such a lock is busy.
+ * Takes the shard locks that the transaction still needs. Waiting for a lower shard while holding a higher
+ * one could deadlock, so it only tries such a lock, and returns false if that lock is busy.
  */
 static bool lock(struct bzd_section *section) {
     struct bzd_optimistic *optimistic = section->optimistic;
@@ -290,8 +295,9 @@ static struct bzd_spot spot_of(const struct bzd_section *section, const blitzdb_
 enum { SPOTS_KEPT = 16 };
 
 /**
- * Locks the shards of the keys, and returns the spots of the first ones. A transaction that has seen nothing
- * cannot conflict, so it retries after a swap of keyspaces.
+ * Locks the shards of the keys, or all shards if `keys` is NULL. `spots_out` receives the locations of the
+ * first SPOTS_KEPT keys. A transaction that has read nothing cannot conflict, so it retries after a swap of
+ * keyspaces.
  */
 static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *keys, size_t count,
                                 struct bzd_spot spots_out[SPOTS_KEPT]) {
@@ -302,7 +308,7 @@ static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *
             optimistic->map_version = bzd_store_map_version(store);
         for (uint32_t i = 0; keys == NULL && i < store->shard_count; i++)
             bzd_shard_set_add(&optimistic->shards, i);
-        /* The order is descending, so that the first keys overwrite the spots of later ones. */
+        /* Go backwards, so that `spots_out` ends up with the locations of the first keys. */
         for (size_t i = keys != NULL ? count : 0; i-- > 0;) {
             spots_out[i % SPOTS_KEPT] = spot_of(section, &keys[i]);
             bzd_shard_set_add(&optimistic->shards,
@@ -414,8 +420,8 @@ blitzdb_status bzd_optimistic_commit(struct bzd_section *section) {
     }
     blitzdb_status status = optimistic->is_working ? BLITZDB_OK : work(section);
     /*
-     * If only some changes are in the store and there is no memory to go forward or back, the loop has to
-     * retry.
+     * If some changes are in the store, and memory suffices neither to add the rest nor to undo them, the
+     * loop must retry.
      */
     while (status == BLITZDB_OK && use_all(optimistic) != BLITZDB_OK)
         if (bzd_optimistic_pause(section) == BLITZDB_OK)

@@ -9,8 +9,9 @@
  *
  * A conflict can therefore arise only while none of the transaction's changes are in the store. A key is *in
  * use* while the table holds the transaction's state of it. After a pause, a key comes back into use when it
- * is added again, or at the commit. So the cost of a pause follows the work since the previous pause. The
- * transaction's shards are locked for writing and muted, so watchers hear of a change only when it commits.
+ * is added again, or at the commit. So the cost of a pause is proportional to the work since the previous
+ * pause. The transaction's shards are locked for writing and have `is_muted` set, so watchers are notified of
+ * a change only at the commit.
  */
 #ifndef BZD_OPTIMISTIC_H
 #define BZD_OPTIMISTIC_H
@@ -30,7 +31,7 @@ struct bzd_optimistic {
     struct bzd_watchers *names;
     uint8_t *room;      /**< ::BZD_OPTIMISTIC_ROOM_BYTES for its first keys, which are not freed one by one */
     size_t room_used;   /**< SIZE_MAX once `names` has all keys */
-    uint64_t hash_bits; /**< a Bloom filter of its keys, with one bit for each */
+    uint64_t hash_bits; /**< a Bloom filter of its keys; each sets bit (hash mod 64) */
     struct bzd_shard_set shards; /**< the shards of all its keys */
     /** The transaction may wait for shards from this index on without breaking the lock order. */
     uint32_t locked_end;
@@ -40,7 +41,9 @@ struct bzd_optimistic {
     bool has_changes;
     /** The transaction's records are valid only if no snapshot begins or ends before the commit. */
     bool needs_window;
-    /** The parts that its first record joins, or NULL. They must still be valid at the commit. */
+    /**
+     * The logged parts that its first record, a JOIN, refers to, or NULL. They must be valid at the commit.
+     */
     const struct bzd_parts_log *joined;
     int64_t resumed_ms;  /**< when it last resumed, or 0 if it has never paused */
     size_t absent_bytes; /**< the memory for tracking absent keys that were first added after a pause */
@@ -58,8 +61,8 @@ blitzdb_status bzd_optimistic_add_keys(struct bzd_section *section, const blitzd
 /** Implements blitzdb_section_pause(). */
 blitzdb_status bzd_optimistic_pause(struct bzd_section *section);
 /**
- * Commits the transaction by turning it into an ordinary section that holds its locks. After a failure the
- * transaction is paused.
+ * Commits the transaction by turning it into an ordinary section, which still holds the locks. After a
+ * failure the transaction is paused.
  */
 blitzdb_status bzd_optimistic_commit(struct bzd_section *section);
 /** Rolls a paused transaction back by turning it into an ordinary section that has done nothing. */

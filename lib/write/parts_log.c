@@ -72,8 +72,8 @@ static blitzdb_status pace(struct attempt *attempt, size_t size) {
 }
 
 /**
- * Writes the WAL, and syncs it now and then. Other threads can write during this sync, but would have to wait
- * for the sync that ends a segment. Syncing here keeps that later sync short.
+ * Writes the WAL, and syncs it now and then. Other threads can keep writing during this sync, whereas they
+ * must wait during the sync that ends a WAL segment. Syncing here keeps that later sync short.
  */
 static blitzdb_status write_out(struct bzd_log *log) {
     bzd_log_relieve(log);
@@ -103,7 +103,10 @@ static uint64_t count_elements(const struct bzd_parts_source *source) {
     return 1 + (source->body.size + BYTES_IN_PART - 1) / BYTES_IN_PART;
 }
 
-/** Works like bzd_record_next_part() for bytes. They form a list whose first element is the head. */
+/**
+ * Works like bzd_record_next_part() for a source of bytes. The bytes are logged as a list whose first element
+ * is `head`, and whose other elements are slices of `body`.
+ */
 static blitzdb_status next_part_of_bytes(const struct bzd_parts_source *source, uint64_t *rank,
                                          struct bzd_buffer *edits, struct bzd_record *part) {
     struct bzd_slice bytes = source->head;
@@ -172,7 +175,7 @@ blitzdb_status bzd_parts_log_locked(struct bzd_parts_log *parts, struct bzd_core
 
 void bzd_parts_log_end(struct bzd_parts_log *parts, struct bzd_core *core) {
     const struct bzd_record forget = {.type = BZD_RECORD_FORGET, .number = parts->unused};
-    if (parts->unused != 0) /* After a failure, a replay only keeps the parts in memory for longer. */
+    if (parts->unused != 0) /* If this fails, a replay merely keeps the parts for longer. */
         (void)append_unlocked(&(struct attempt){.core = core, .parts = parts}, &forget);
     if (parts->delays_snapshots)
         core->large_changes.delaying--;

@@ -6,9 +6,10 @@
  *     encoded records    PART ... PART   JOIN       the parts hold their bytes (consensus mode only)
  *
  * The parts are logged without the locks of any key, so other writes pass between them. On a leader they are
- * *paced* if the program agrees (blitzdb/large_change.h): only a few are uncommitted at a time.
+ * *paced* if the application's callback agrees (blitzdb/large_change.h): only a few are uncommitted at a
+ * time.
  *
- * A replay that begins after the first part would lack it, so the parts become invalid when a snapshot
+ * A replay that begins after the first part would miss that part, so the parts become invalid when a snapshot
  * begins. Paced parts take long, and make the log so large that a snapshot is due. They therefore delay
  * snapshots, unless a snapshot has been waiting already.
  */
@@ -23,7 +24,7 @@ struct bzd_parts_source {
     struct bzd_slice head, body;
 };
 
-/** The parts of one change. It is zeroed at first, and bzd_parts_log_end() must follow. */
+/** The parts of one change. The caller zeroes it first, and must call bzd_parts_log_end() last. */
 struct bzd_parts_log {
     uint64_t number;  /**< identifies the parts if all of them are logged, and is 0 otherwise */
     uint64_t count;   /**< the number of elements in them */
@@ -32,9 +33,14 @@ struct bzd_parts_log {
     bool delays_snapshots;
 };
 
-/** Reports a ::blitzdb_large_change_event, and returns the program's answer. The caller holds no lock. */
+/**
+ * Passes a ::blitzdb_large_change_event to the application's callback. Returns true if there is a callback
+ * and its result is not 0. The caller holds no lock.
+ */
 bool bzd_large_change_ask(struct bzd_core *core, uint32_t event);
-/** Returns true if a result that has been computed `attempts` times should be computed again without locks.
+/**
+ * Returns true if a result whose inputs changed during each of `attempts` computations should be computed
+ * once more without locks.
  */
 bool bzd_large_change_retries(struct bzd_core *core, unsigned attempts);
 /** Returns true if records may be logged in parts now. The caller holds no lock. */
@@ -58,7 +64,7 @@ static inline struct bzd_record bzd_parts_log_join(const struct bzd_parts_log *p
         .type = BZD_RECORD_JOIN, .number = parts->number, .count = (uint32_t)parts->count};
 }
 
-/** Notes that a record has used the parts. */
+/** Notes that a logged record refers to the parts, so that they need no FORGET record. */
 static inline void bzd_parts_log_note_use(struct bzd_parts_log *parts) {
     if (parts->unused == parts->number)
         parts->unused = 0;

@@ -23,11 +23,11 @@ enum { UNCHANGED_BYTES_MAX = 4 };
 
 /* -- In place ---------------------------------------------------------------------------------------- */
 
-/** Those owners of a transaction key's current blob that belong to the key itself. */
+/** The references to a key's current blob that the key itself holds. */
 struct owners {
     bool has_table;                  /**< The entry in the table owns the blob. */
     struct bzd_tracked_key *tracked; /**< the tracked key whose rollback state owns the blob, or NULL */
-    bool are_all;                    /**< No other key, reader or index uses the blob. */
+    bool are_all;                    /**< These are all owners: no other key, reader or index uses it. */
 };
 
 static blitzdb_status find_owners(struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
@@ -177,7 +177,8 @@ static void record_range(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const
     if (txn->last_patched != txn_key || record->type == BZD_RECORD_PATCH_NEW)
         bzd_txn_record(txn, txn_key, record);
     txn->last_patched = txn_key;
-    /* The caller's bytes may have been a part of the string, and be overwritten or freed by now. */
+    /* Log the bytes from the patched string. The caller's may have been in the old one, and be gone by now.
+     */
     patch.bytes.data = (const uint8_t *)txn_key->now.value.data + patch.offset;
     records->size = (size_t)(bzd_record_add_range(records->data + records->size, patch) - records->data);
 }

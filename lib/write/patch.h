@@ -13,11 +13,13 @@
 
 #include "write/txn.h"
 
-/** Stages a patch that is not empty; an absent key counts as an empty string. WRONG_TYPE, TOO_LARGE,
- * MEMORY_LIMIT and NO_MEMORY stage nothing. */
+/**
+ * Stages a patch, which must not be empty. An absent key counts as an empty string. If this returns
+ * WRONG_TYPE, TOO_LARGE, MEMORY_LIMIT or NO_MEMORY, nothing was staged.
+ */
 blitzdb_status bzd_patch_stage(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_patch patch);
 
-/** Returns true if the memory limit allows `taken` bytes in the place of `freed` ones. */
+/** Returns true if the memory limit allows a write that allocates `taken` bytes and frees `freed` bytes. */
 bool bzd_patch_has_room(const struct bzd_txn *txn, size_t taken, size_t freed);
 
 /** Stages the string and the expiry of `from` under another key. */

@@ -5,19 +5,19 @@
 
 enum {
     /*
-     * The tolerance is this part (1/144) of the limit. Work begins one and a half tolerances above the limit,
+     * The tolerance is 1/TOLERANCE_SHARE of the limit. Work begins one and a half tolerances above the limit,
      * and the footprint may grow by one more tolerance during a pass.
      */
     TOLERANCE_SHARE = 144,
     TOLERANCE_MIN = 128 * 1024,
-    /* Eviction leaves this part of the limit to ordinary churn, which then causes no work. */
+    /* Eviction keeps 1/MARGIN_SHARE of the limit free, so that normal fragmentation causes no compaction. */
     MARGIN_SHARE = 200,
-    STEP_SHARE = 4,     /* A gain or a growth below this part of the tolerance is not worth a pass. */
-    OVERHEAD_SHARE = 3, /* The overhead takes at most this part of the limit. */
+    STEP_SHARE = 4,     /* A gain or growth below tolerance / STEP_SHARE is not worth a pass. */
+    OVERHEAD_SHARE = 3, /* The overhead is at most 1/OVERHEAD_SHARE of the limit. */
     NEARLY_FULL_SHARE = 8,
-    SLACK_SHARE = 16,            /* After compression, slack above this part of the data starts a pass. */
-    PLANS_AFTER_COMPRESSION = 4, /* A pass empties only the runs that are emptier than the average. */
-    DISCARD_BYTES = 128 * 1024,  /* given back in one piece */
+    SLACK_SHARE = 16,            /* After compression, slack above data / SLACK_SHARE starts a pass. */
+    PLANS_AFTER_COMPRESSION = 4, /* Each pass empties only below-average runs, so several are needed. */
+    DISCARD_BYTES = 128 * 1024,  /* the idle bytes returned to the system at a time */
 };
 
 static uint64_t larger(uint64_t left, uint64_t right) {
@@ -86,7 +86,7 @@ void bzd_reclaim_reset(struct bzd_reclaim *reclaim) {
 
 /* -- The work. The mutex is held. -------------------------------------------------------------------- */
 
-/** Gives some idle pages back, and returns their size. */
+/** Returns some idle pages to the system. The result is their size in bytes. */
 static uint64_t discard_idle(struct bzd_core *core) {
     struct bzd_reclaim *reclaim = &core->reclaim;
     uint64_t bytes = 0;
@@ -104,8 +104,10 @@ static void end_evacuation(struct bzd_arena *arenas, unsigned count) {
         bzd_arena_end_evacuation(&arenas[i]);
 }
 
-/** Chooses runs in some arenas and returns the bytes that emptying them frees. If that is less than
- * `gain_min`, the runs stay in use. */
+/**
+ * Marks runs in `count` arenas for evacuation, and returns the bytes that emptying them would free. If that
+ * is less than `gain_min`, it cancels the evacuation again.
+ */
 static uint64_t begin_evacuation(struct bzd_arena *arenas, unsigned count, uint64_t gain_min) {
     uint64_t bytes = 0;
     for (unsigned i = 0; i < count; i++)
@@ -205,7 +207,7 @@ static bool follow_limit(struct bzd_core *core) {
     return limit > BZD_RECLAIM_LIMIT_MIN;
 }
 
-/** Lets the footprint grow by a step before runs are chosen again. */
+/** Raises the threshold, so that the footprint may grow by one step before the next pass is planned. */
 static void rest(struct bzd_core *core, uint64_t demand) {
     uint64_t footprint = footprint_of(core) + demand;
     core->reclaim.threshold_bytes =
@@ -213,8 +215,7 @@ static void rest(struct bzd_core *core, uint64_t demand) {
     core->reclaim.has_passed = false;
 }
 
-/** Predicts the footprint after a write, whose `growth` may fit into the block of a value that it has
- * evicted. */
+/** Predicts the footprint after a write. Its `growth` adds nothing if the heap has a spare block for it. */
 static uint64_t footprint_after(struct bzd_core *core, uint64_t demand, size_t growth) {
     return footprint_of(core) + demand - (bzd_heap_has_spare(&core->store.heap, growth) ? growth : 0);
 }
@@ -239,7 +240,7 @@ static void work_for_write(struct bzd_core *core, uint64_t demand, size_t growth
             rest(core, demand);
         }
     }
-    /* The threshold may have risen while nothing could be freed, but spares never stay above the ceiling. */
+    /* The threshold may be above the ceiling by now. Free spare blocks down to the ceiling anyway. */
     while (footprint_after(core, demand, growth) > ceiling_of(reclaim->limit_bytes) &&
            bzd_heap_free_oldest_spare(&core->store.heap))
         continue;
@@ -260,7 +261,7 @@ static bool work_for_upkeep(struct bzd_core *core) {
         return false;
     if (discard_idle(core) > 0 || bzd_heap_free_oldest_spare(&core->store.heap))
         return true;
-    /* A pass is repeated only after the footprint has grown, or after data has gone. */
+    /* A pass is repeated only after the footprint has grown, or after data has been removed. */
     if (footprint > reclaim->threshold_bytes && reclaim->has_passed)
         rest(core, 0);
     if (footprint <= reclaim->threshold_bytes &&

@@ -4,7 +4,10 @@
 #include "store/compression.h"
 #include "write/change.h"
 
-/** Finds the shards of all keys. The first key in each shard notes the stripes that are needed there. */
+/**
+ * Finds the shards of all keys. The `held` mask of the first key in each shard collects the stripes of all
+ * keys in that shard.
+ */
 static void place_keys(struct bzd_txn *txn, uint32_t first_of[]) {
     memset(&txn->shards, 0, sizeof txn->shards);
     for (uint32_t i = 0; i < txn->count; i++) {
@@ -49,7 +52,7 @@ static void release_stripes(const struct bzd_txn *txn) {
             bzd_rwlock_stripes_release(&key->shard->lock, key->held);
 }
 
-/** Returns true if the transaction can go on under its stripes. */
+/** Returns true if the stripes are enough for the transaction, and false if it needs the write locks. */
 static bool stripes_suffice(const struct bzd_txn *txn) {
     for (const struct bzd_txn_key *key = txn->txn_keys, *end = key + txn->count; key < end; key++)
         if (key->keyspace >= BZD_NARROW_KEYSPACES || bzd_shard_has_views(key->shard) ||
@@ -58,7 +61,7 @@ static bool stripes_suffice(const struct bzd_txn *txn) {
     return txn->accepts_compressed || !bzd_compression_is_active(&txn->core->store);
 }
 
-/** Returns true if all values can be overwritten in place, and no watch has to know. */
+/** Returns true if all values can be overwritten in place, and none of the keys may be watched. */
 static bool can_overwrite_all(const struct bzd_txn *txn) {
     for (const struct bzd_txn_key *key = txn->txn_keys, *end = key + txn->count; key < end; key++)
         if (key->old_ref == 0 || key->now.value.size > BZD_INLINE_STRING_MAX ||
@@ -155,7 +158,10 @@ static void publish_key(const struct bzd_txn *txn, struct bzd_txn_key *key) {
     bzd_txn_publish_key(txn, key);
 }
 
-/** A table cannot shrink while inserts are promised, so the last insert makes up for the steps it missed. */
+/**
+ * Resizes a key's table by up to `steps_max` steps. A table cannot shrink while room is reserved for inserts,
+ * so the last insert performs the steps that were skipped.
+ */
 static void maintain_table(const struct bzd_txn_key *key, size_t steps_max) {
     const struct bzd_table *table = bzd_shard_table(key->shard, key->keyspace);
     while (bzd_shard_maintain(key->shard, key->keyspace) && --steps_max > 0 && table->promised_inserts == 0)
@@ -175,7 +181,7 @@ static void finish_key(struct bzd_txn *txn, struct bzd_txn_key *key, bool has_re
     bzd_rwlock_write_release(&key->shard->table_lock);
 }
 
-/** Starts to load the counters and free lists, which another thread may have written last. */
+/** Prefetches the counters and free lists, which may be in the cache of another processor. */
 static void prefetch_for_publishing(const struct bzd_txn *txn) {
     for (const struct bzd_txn_key *key = txn->txn_keys, *end = key + txn->count; key < end; key++) {
         bzd_prefetch_for_write(bzd_shard_partition(key->shard, key->keyspace)->totals);

@@ -3,9 +3,9 @@
  * @brief Transactions that lock only a part of each shard, so that threads can run batches in parallel.
  *
  * Two batches of 16 keys nearly always have a shard in common. A *striped* transaction therefore locks only
- * the stripes of its keys (rwlock.h), of which each shard has 32. That excludes all other users of the shard
- * except striped transactions on other keys. These transactions share the shard's tables and counters through
- * its `table_lock`:
+ * the stripes of its keys (rwlock.h), of which each shard has 32. The stripes exclude all other users of the
+ * shard except striped transactions on other keys. These transactions share the shard's tables and counters
+ * through its `table_lock`:
  *
  * 1. The transaction holds the table locks of its shards for reading while it looks its keys up.
  * 2. It holds no table lock while it allocates the new entries and appends to the WAL. The entries of its
@@ -53,7 +53,7 @@ blitzdb_status bzd_striped_set(struct bzd_txn *txn, struct bzd_txn_key *key, str
 /** Commits the transaction if `status` is OK. Otherwise it aborts and returns `status`. */
 blitzdb_status bzd_striped_end(struct bzd_txn *txn, blitzdb_status status, unsigned durability);
 
-/** Returns the work of a SET with these options. */
+/** Returns the kind of work that a SET with these options does. */
 static inline enum bzd_striped_work bzd_striped_work_of_set(const blitzdb_set_options *options) {
     if (options->condition >= BLITZDB_IF_EQUAL)
         return BZD_STRIPED_READS_VALUES;

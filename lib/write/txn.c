@@ -11,7 +11,7 @@
 #include "write/txn_events.h"
 #include "write/txn_log.h"
 
-enum { PROBES_MAX = 64 }; /* look-ups whose memory is loaded together */
+enum { PROBES_MAX = 64 }; /* the number of lookups that are prefetched together */
 
 __attribute__((noinline)) int64_t bzd_txn_now_ms(struct bzd_txn *txn) {
     if (txn->now_ms == 0)
@@ -64,7 +64,7 @@ static blitzdb_status find_txn_keys(struct bzd_txn *txn) {
     return BLITZDB_OK;
 }
 
-/** Locks the shards; again if two keyspaces were exchanged in between. */
+/** Locks the shards of all keys, and retries if two keyspaces were swapped before the locks were taken. */
 static blitzdb_status lock_txn_keys(struct bzd_txn *txn) {
     struct bzd_store *store = &txn->core->store;
     if (txn->db->section != NULL)
@@ -161,7 +161,7 @@ blitzdb_status bzd_txn_init(struct bzd_txn *txn, const blitzdb *db, struct bzd_t
     return BLITZDB_OK;
 }
 
-/** Makes the compressed entries of the keys plain. If that fails, it ends the transaction. */
+/** Decompresses the values of the keys. If that fails, it unlocks the keys, which ends the transaction. */
 static __attribute__((cold, noinline)) blitzdb_status decompress_keys(struct bzd_txn *txn) {
     for (struct bzd_txn_key *at = txn->txn_keys; at < txn->txn_keys + txn->count; at++) {
         if (!at->present || at->now.dictionary == 0 || txn->accepts_compressed)
@@ -215,8 +215,8 @@ __attribute__((noinline)) blitzdb_status bzd_txn_stage_entry(struct bzd_txn_key 
 }
 
 /**
- * Returns true if a short value, such as a counter, can wait in the transaction and overwrite the entry in
- * place.
+ * Returns true if a short value, such as a counter, can be kept in `short_value` until the commit, which then
+ * overwrites the entry in place.
  */
 static bool can_overwrite(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key, size_t size,
                           int64_t expire_at_ms) {
@@ -248,7 +248,7 @@ blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_ke
         return BLITZDB_OK;
     }
     if (expire_at_ms == 0 && txn_key->now.expire_at_ms == 0)
-        return BLITZDB_OK; /* as it is: no record, and no change for who watches */
+        return BLITZDB_OK; /* Nothing changes, so nothing is logged and no watcher is told. */
     enum bzd_change change = txn_key->change == BZD_CHANGE_SET ? BZD_CHANGE_SET : BZD_CHANGE_EXPIRY;
     struct bzd_entry entry = txn_key->now;
     entry.expire_at_ms = expire_at_ms;
@@ -326,7 +326,7 @@ __attribute__((noinline)) void bzd_txn_del(struct bzd_txn_key *txn_key) {
     txn_key->change = was_there ? BZD_CHANGE_DEL : BZD_CHANGE_NONE;
 }
 
-/** Reverts the patches that were made in place since the key's undo log was `end`. */
+/** Reverts the key's patches in place, newest first, until `end` is the head of its undo log. */
 static void revert_patches(const struct bzd_txn *txn, struct bzd_txn_key *txn_key,
                            const struct bzd_undo *end) {
     while (txn_key->undo != end) {
@@ -389,7 +389,7 @@ __attribute__((cold)) blitzdb_status bzd_txn_record_set(struct bzd_txn *txn, str
     return status;
 }
 
-/** Makes sure that publishing cannot fail: every insert of a shard has room in its table. */
+/** Reserves room in the tables for all new keys, so that publishing cannot fail. */
 static blitzdb_status reserve_room(struct bzd_txn *txn) {
     blitzdb_status status = BLITZDB_OK;
     bool has_inserts = false;
@@ -420,7 +420,7 @@ static blitzdb_status save_rollback_state(const struct bzd_txn *txn) {
     return status;
 }
 
-/** Bytes and number of the records of all changes. */
+/** Returns the total size of the records of all changes, and stores their number in `count_out`. */
 static size_t measure_records(const struct bzd_txn *txn, uint32_t *count_out) {
     size_t size = txn->records.size;
     *count_out = txn->record_count;
@@ -497,8 +497,10 @@ __attribute__((noinline)) void bzd_txn_publish_key(const struct bzd_txn *txn, st
     bzd_shard_count_write(txn_key->shard);
 }
 
-/** Makes the changes visible; cannot fail. The tables are resized behind all of them: that may use reserved
- * room. */
+/**
+ * Makes the changes visible, which cannot fail. The tables are resized only after all changes, because
+ * resizing may use up the room that was reserved for inserts.
+ */
 static void publish(struct bzd_txn *txn) {
     bool changes_tables = false;
     for (size_t i = 0; i < txn->count; i++) {
@@ -514,7 +516,7 @@ static void publish(struct bzd_txn *txn) {
 }
 
 bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow) {
-    size_t taken = 0; /* counted as used already: the blocks are there */
+    size_t taken = 0; /* These blocks are allocated, so they already count as used memory. */
     size_t freed = 0;
     for (size_t i = 0; i < txn->count; i++) {
         const struct bzd_txn_key *txn_key = &txn->txn_keys[i];
@@ -525,7 +527,7 @@ bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow) {
     }
     if (taken <= freed || bzd_passes_limit(txn->db) || bzd_evict_has_room(txn->core, 0))
         return true;
-    /* Room is made behind the commit, without the locks. */
+    /* Eviction makes room after the commit, when no lock is held. */
     return may_grow && bzd_evict_can_make_room(txn->core, taken);
 }
 

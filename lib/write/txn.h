@@ -22,14 +22,14 @@
 #include "write/txn_key.h"
 
 struct bzd_txn {
-    const blitzdb *db; /**< the handle, whose durability counts if commit names none */
+    const blitzdb *db; /**< the handle, whose durability applies if the commit specifies none */
     struct bzd_core *core;
-    struct bzd_txn_key *txn_keys; /**< borrowed: distinct keys */
+    struct bzd_txn_key *txn_keys; /**< borrowed; no key occurs twice */
     size_t count;
-    int64_t now_ms;        /**< the moment of the transaction; 0: nobody asked yet, see bzd_txn_now_ms() */
+    int64_t now_ms;        /**< the transaction's time, or 0 until bzd_txn_now_ms() reads the clock */
     uint64_t log_position; /**< the end of its records in the log, or 0 if none were appended */
     bool is_striped;       /**< It holds stripes instead of write locks; see striped.h. */
-    bool published;        /**< the changes are visible, whatever commit answered */
+    bool published;        /**< The changes are visible, even if the commit returned an error. */
     /**
      * There was room under the memory limit when the transaction began, or room could be made. It is true
      * unless the caller clears it.
@@ -67,7 +67,7 @@ struct bzd_savepoint {
  */
 blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_txn_key *txn_keys,
                              size_t count, size_t growth);
-/** The moment of the transaction: the clock is read once, and only if an expiry makes it matter. */
+/** Returns the transaction's time. The first call reads the clock, and later calls return the same time. */
 int64_t bzd_txn_now_ms(struct bzd_txn *txn);
 /** Returns true if writes are logged, and may be logged in format 7. */
 static inline bool bzd_txn_may_log_parts(const struct bzd_txn *txn) {
@@ -83,7 +83,7 @@ void bzd_txn_need_format(struct bzd_txn *txn, uint32_t format);
 /** Stages a value, which may overlap the key's current value. An expiry in the past stages a deletion. */
 blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_slice value,
                            int64_t expire_at_ms);
-/** Stages another expiry for a present key, 0: none; a past one stages a deletion. */
+/** Stages a new expiry for a key that is present. 0 removes the expiry, and a past time stages a deletion. */
 blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_key, int64_t expire_at_ms);
 /**
  * Reserves room for a record of a collection, if logging is on. `is_all` promises that this is the
@@ -91,9 +91,10 @@ blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_ke
  */
 blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all);
 /**
- * Reserves all that a move needs to commit, after its staged changes and before it edits up to two keys in
- * place with these records. That includes the rollback state of the element. If anything is staged, the
- * database must have no unique index.
+ * Reserves everything that the move of an element between two keys needs, so that its commit cannot fail.
+ * Call it after staging any changes, and before editing up to two keys in place. `records` are the records of
+ * those edits. In an optimistic transaction, it also reserves room to roll the move back. If anything is
+ * staged, the database must have no unique index.
  */
 blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record records[], uint32_t count,
                                     const struct bzd_txn_key *from, size_t element_size);
@@ -101,10 +102,13 @@ blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record
 void bzd_txn_record(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const struct bzd_record *record);
 /** Adds the record of a staged SET now instead of at the commit, so that other records can follow it. */
 blitzdb_status bzd_txn_record_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key);
-/** Stages a collection that is not empty, together with the record that produces it and holds its expiry. */
+/**
+ * Stages a collection, which must not be empty, and adds `record`, which recreates it in a replay. The key
+ * gets the expiry in `record`.
+ */
 blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const struct bzd_value *value,
                            const struct bzd_record *record);
-/** Stages a deletion; nothing if the key is absent. */
+/** Stages a deletion. It does nothing if the key is absent. */
 void bzd_txn_del(struct bzd_txn_key *txn_key);
 /**
  * Saves a key's staged state, so that later changes leave it intact. bzd_txn_keep_or_restore() must follow.
@@ -113,9 +117,15 @@ struct bzd_savepoint bzd_txn_save(struct bzd_txn *txn, struct bzd_txn_key *txn_k
 /** Rolls the key and the records back to the savepoint unless `status` is OK. Returns `status`. */
 blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
                                        const struct bzd_savepoint *saved, blitzdb_status status);
-/** Tells whether the changes stay within the memory limit, or at least take no more than they free. */
+/**
+ * Returns true if the staged changes fit within the memory limit, or take no more memory than they free. With
+ * `may_grow`, it also returns true if room can be made after the commit.
+ */
 bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow);
-/** Logs, publishes, unlocks and waits for what the durability asks; default: the handle's. */
+/**
+ * Logs the changes, makes them visible, unlocks the keys, and waits until the changes are as durable as
+ * `durability` requires. BLITZDB_DURABILITY_DEFAULT selects the durability of the handle.
+ */
 blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability);
 /** Commits with the handle's durability if `status` is OK. Otherwise it aborts and returns `status`. */
 blitzdb_status bzd_txn_end(struct bzd_txn *txn, blitzdb_status status);
@@ -133,7 +143,7 @@ blitzdb_status bzd_txn_lock_and_read(struct bzd_txn *txn);
 void bzd_txn_look_up_all(const struct bzd_txn *txn);
 /**
  * Fills in the state of all keys from the entries that were found. The caller holds the write locks, or the
- * stripes and the table locks. A compressed value stays so, and may only be replaced.
+ * stripes and the table locks. A compressed value stays compressed, and may only be replaced.
  */
 void bzd_txn_read_all(struct bzd_txn *txn);
 /** Appends all changes to the log as one batch, and sets `log_position`. */
@@ -142,7 +152,9 @@ blitzdb_status bzd_txn_append_records(struct bzd_txn *txn);
 bool bzd_txn_has_changes(const struct bzd_txn *txn);
 /** Makes the change of one key visible. Room for a new key has been reserved. */
 void bzd_txn_publish_key(const struct bzd_txn *txn, struct bzd_txn_key *txn_key);
-/** Waits, without locks, for what the durability of a commit or else of the handle asks. */
+/**
+ * Waits, without locks, until the commit is as durable as `durability`, or by default the handle, requires.
+ */
 blitzdb_status bzd_txn_settle(const struct bzd_txn *txn, unsigned durability);
 
 /** Finds the hash and the shard of a key under the current keyspace map, and returns the shard's index. */

@@ -14,7 +14,8 @@ static inline bool bzd_txn_needs_reverse(const struct bzd_txn *txn, const struct
 }
 
 /**
- * Prepares for an edit of a named element, which the caller may then make in place. It may return NO_MEMORY.
+ * Records how to roll back an edit of a named element, if that is needed. The caller may then make the edit
+ * in place. It may return NO_MEMORY.
  */
 blitzdb_status bzd_txn_prepare_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
                                     const struct bzd_value *value, const struct bzd_edit *edit,

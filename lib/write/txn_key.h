@@ -11,30 +11,30 @@
 enum bzd_change {
     BZD_CHANGE_NONE,
     BZD_CHANGE_SET,
-    BZD_CHANGE_EXPIRY, /**< the value stays, the record is EXPIRE_AT */
+    BZD_CHANGE_EXPIRY, /**< Only the expiry changes, and the record is an EXPIRE_AT. */
     BZD_CHANGE_DEL,
     BZD_CHANGE_RECORDED, /**< The transaction has already encoded the records of the change. */
 };
 
 /** One key of a transaction. */
 struct bzd_txn_key {
-    /* filled by the caller of begin */
-    struct bzd_slice key; /**< borrowed until the end */
-    unsigned selected;    /**< keyspace as selected */
+    /* The caller of bzd_txn_begin() fills in these fields. */
+    struct bzd_slice key; /**< borrowed until the transaction ends */
+    unsigned selected;    /**< the selected keyspace (store/keyspaces.h) */
     bool is_hashed;       /**< `hash` is already the hash of the key in the keyspace `selected`. */
     uint64_t hash;
     /* bzd_txn_begin() fills in these fields, and also `hash` unless the given one is valid. */
-    unsigned keyspace; /**< keyspace as stored */
+    unsigned keyspace; /**< the stored keyspace (store/keyspaces.h) */
     struct bzd_shard *shard;
-    uint64_t held; /**< the stripes of the shard's lock that this key releases; see striped.h */
+    uint64_t held; /**< a bit mask of the stripes that are unlocked through this key (striped.h) */
     /** The key's entry in the table, or 0. It may have expired, and the key is then not `present`. */
     bzd_ref old_ref;
     const uint8_t *old_block; /**< its address */
-    /* what the transaction sees */
+    /* the key's state as the transaction sees it, including staged changes */
     bool present;
     bool had_expired;     /**< The entry in the table had expired when the transaction began. */
     struct bzd_entry now; /**< valid if `present` */
-    /* what it will do */
+    /* the change that the commit will make */
     enum bzd_change change;
     bool has_records;        /**< The transaction has encoded records about this key. */
     uint32_t expired_fields; /**< the number of expired fields that the edits overwrite or drop */

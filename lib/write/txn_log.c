@@ -19,7 +19,7 @@ blitzdb_status bzd_txn_log_admit(struct bzd_core *core) {
     if (core->has_log)
         return bzd_log_admit(&core->log);
     if (bzd_checkpoint_is_running(&core->checkpoint))
-        (void)bzd_log_admit(&core->log); /* bounds the snapshot's window; its failure is the snapshot's */
+        (void)bzd_log_admit(&core->log); /* This bounds the log's memory. An error fails only the snapshot. */
     return BLITZDB_OK;
 }
 
@@ -129,14 +129,19 @@ blitzdb_status bzd_txn_log_append_section(struct bzd_section *section, uint64_t 
 
 /* -- Waiting for durability -------------------------------------------------------------------------- */
 
-/** Up to where somebody counts on the interval: everything, unless the database is opened without syncs. */
+/**
+ * Returns the log position up to which the periodic sync must sync. That is the end of the log, unless the
+ * database's durability is NONE. Then it is the end of the last write that asked for INTERVAL.
+ */
 static uint64_t interval_position(struct bzd_core *core) {
     if (core->durability == BLITZDB_DURABILITY_NONE)
         return atomic_load_explicit(&core->interval_position, memory_order_relaxed);
     return atomic_load_explicit(&core->log.position, memory_order_relaxed);
 }
 
-/** True if something waits for a sync and the last one is `intervals` intervals ago. */
+/**
+ * Returns true if a write awaits the periodic sync, and the last sync was at least `intervals` intervals ago.
+ */
 static bool sync_is_due(struct bzd_core *core, unsigned intervals) {
     struct bzd_log *log = &core->log;
     if (!core->has_log || core->uses_consensus ||
@@ -146,7 +151,7 @@ static bool sync_is_due(struct bzd_core *core, unsigned intervals) {
     return bzd_ms_since(core, last_sync_ns) >= (uint64_t)core->sync_interval_ms * intervals;
 }
 
-/** Remembers a write that counts on the interval in a database opened without syncs. */
+/** Records the position of a write with durability INTERVAL in a database whose own durability is NONE. */
 static void raise_interval_position(struct bzd_core *core, uint64_t position) {
     uint64_t before = atomic_load_explicit(&core->interval_position, memory_order_relaxed);
     while (before < position &&
@@ -160,15 +165,15 @@ blitzdb_status bzd_txn_log_sync(struct bzd_core *core, uint64_t position) {
                                 : bzd_log_sync(&core->log, position);
 }
 
-/** Ends a logged write as its durability asks. */
+/** Does the syncing or waiting that the durability of a logged write requires. */
 static blitzdb_status settle(struct bzd_core *core, uint64_t position, unsigned durability) {
     if (durability == BLITZDB_DURABILITY_ALWAYS)
         return bzd_txn_log_sync(core, position);
     if (durability == BLITZDB_DURABILITY_INTERVAL) {
         if (core->durability == BLITZDB_DURABILITY_NONE)
             raise_interval_position(core, position);
-        /* The thread, if there is one, syncs in time, also while it writes a snapshot. Without one a write
-         * steps in for a pump that does not come. */
+        /* The background thread syncs in time, even while it writes a snapshot. Without that thread, the
+         * write syncs the log itself if blitzdb_pump() has not done so for two intervals. */
         if (!core->has_thread && sync_is_due(core, 2))
             return bzd_log_sync(&core->log, position);
     }
@@ -177,13 +182,13 @@ static blitzdb_status settle(struct bzd_core *core, uint64_t position, unsigned 
 }
 
 blitzdb_status bzd_txn_log_settle(struct bzd_core *core, uint64_t position, unsigned durability) {
-    if (!core->has_log) { /* the log runs for a snapshot, which waits for it by itself */
+    if (!core->has_log) { /* The log exists only for a snapshot, which does its own waiting. */
         bzd_log_relieve(&core->log);
         return BLITZDB_OK;
     }
     blitzdb_status status =
         settle(core, position, durability == BLITZDB_DURABILITY_DEFAULT ? core->durability : durability);
-    /* The change is visible already: no caller may take it for one that did not happen. */
+    /* The change is already visible, so do not return NO_MEMORY, which would suggest that nothing changed. */
     return status == BLITZDB_NO_MEMORY ? BLITZDB_IO : status;
 }
 
@@ -194,5 +199,5 @@ blitzdb_status bzd_txn_log_sync_if_due(struct bzd_core *core) {
 }
 
 void bzd_txn_log_pause(void *core) {
-    (void)bzd_txn_log_sync_if_due(core); /* its status is the log's */
+    (void)bzd_txn_log_sync_if_due(core); /* The log itself records a failure. */
 }

@@ -40,7 +40,9 @@ blitzdb_status bzd_txn_log_append_begin(const blitzdb *db, size_t size, uint32_t
  */
 void bzd_txn_log_append_end(const blitzdb *db, size_t size, uint32_t count, uint64_t *position_out);
 
-/** Announces a record of this format. It returns FORMAT_LIMIT if blitzdb_format_limit() forbids the format.
+/**
+ * Notes that the log is about to get a record that needs this format version. Returns FORMAT_LIMIT if
+ * blitzdb_format_limit() forbids that version.
  */
 blitzdb_status bzd_txn_log_need_format(const blitzdb *db, uint32_t format);
 /** Appends a single record in one step, if logging is on. */
