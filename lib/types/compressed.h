@@ -41,7 +41,10 @@ static inline size_t bzd_compressed_plain_size(const struct bzd_entry *entry) {
     return (size_t)bzd_load_u16(entry->value.data) + 1;
 }
 
-/** Adds a compressed entry to its dictionary (`sign` 1) or removes it (`sign` -1, in unsigned arithmetic). */
+/**
+ * Adds a compressed entry to its dictionary's counters (`sign` 1) or subtracts it (`sign` -1, in unsigned
+ * arithmetic).
+ */
 void bzd_compressed_count(const struct bzd_heap *heap, const struct bzd_entry *entry, uint64_t sign);
 /** Writes the plain bytes of a compressed entry, and returns false if the codec fails. */
 bool bzd_compressed_read(const struct bzd_heap *heap, const struct bzd_entry *entry, void *plain_out);

@@ -40,7 +40,7 @@ static inline bool bzd_edit_has_rank(unsigned kind) {
     return kind >= BZD_EDIT_INSERT && kind <= BZD_EDIT_CUT;
 }
 
-/** The parts that an element may have in addition to its name. */
+/** Bits for the parts that an element may have in addition to its name. */
 enum bzd_element_parts {
     BZD_PART_VALUE = 0x10,
     BZD_PART_SCORE = 0x20,
@@ -83,14 +83,17 @@ static inline blitzdb_element bzd_element_with_parts(const blitzdb_element *give
     return element;
 }
 
-/** Returns the ::bzd_element_parts of an element that are not zero. */
+/** Returns a bit mask of the ::bzd_element_parts that are not empty or zero in an element. */
 unsigned bzd_element_parts(const blitzdb_element *element);
 
 /** Encodes an edit at the end of a buffer. If it returns NO_MEMORY, the buffer is unchanged. */
 blitzdb_status bzd_edit_append(struct bzd_buffer *edits, const struct bzd_edit *edit);
 /** Decodes the next edit. Returns false if there is none, or if it is not valid. */
 bool bzd_edit_decode(struct bzd_cursor *cursor, struct bzd_edit *edit_out);
-/** Passes the elements of valid edits to `see`, which may be NULL, until it returns a value other than 0. */
+/**
+ * Calls `see` with the element of each encoded edit, until `see` returns a value other than 0. The edits must
+ * be valid. It does nothing if `see` is NULL.
+ */
 void bzd_edits_show(const struct bzd_buffer *edits, blitzdb_element_fn see, void *user);
 
 #endif

@@ -19,7 +19,7 @@ blitzdb_status bzd_load_hashed(struct bzd_tree *tree, unsigned type, struct bzd_
                                                old_count == 0 && is_compact(tree->home.heap, type, load),
                                            .at = item_at,
                                            .user = load};
-    /* A single page keeps the order of insertion. */
+    /* A collection of one page keeps the order of insertion. A larger one is loaded in hash order. */
     if (old_count > 0 ? old_count + load->taken > BZD_PAGE_ITEMS
                       : !source.is_compact && !bzd_tree_load_fits_page(tree, &source))
         load->order = load->by_hash;

@@ -25,7 +25,7 @@ struct bzd_load {
     /* The remaining arrays have one slot for each of `elements`. */
     uint32_t *hashes; /**< the hashes of the names */
     uint32_t *marks;  /**< free for `load` to use */
-    bool *is_repeat;  /**< An earlier element or the collection has the name. */
+    bool *is_repeat;  /**< The name is in an earlier element or already in the collection. */
 };
 
 /** Returns true if the load has put the element with this index into the collection. */
@@ -42,7 +42,7 @@ static inline const blitzdb_element *bzd_load_element(const struct bzd_load *loa
     return &load->elements[load->is_reversed ? load->count - 1 - index : index];
 }
 
-/** Loads the tree of a hash or of a set, given the function that returns the item of `load->order[index]`. */
+/** Loads the tree of a hash or of a set. `item_at` must return the item for `load->order[index]`. */
 blitzdb_status bzd_load_hashed(struct bzd_tree *tree, unsigned type, struct bzd_load *load,
                                struct bzd_item (*item_at)(const void *load, size_t index,
                                                           uint8_t scratch[BZD_ITEM_SCRATCH]));

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief The records of the log: what a write did, resolved so that replaying needs no clock and no chance.
+ * @brief The records of the log: each holds the result of a write, so that replaying it needs no clock and no
+ * random numbers.
  *
  * Encoded as a type byte, then by type (v = varint, see codec.h; k = keyspace, a varint):
  *
@@ -40,7 +41,7 @@
  * PATCH writes its ranges into the string of a key, fills gaps with zeros and keeps the expiry. It does
  * nothing to a key that is absent or a collection. PATCH_NEW first replaces the key with an empty string that
  * does not expire. A range holds resulting bytes at an absolute offset, so replaying all PATCHes in order
- * gives the same string whichever of them a snapshot has already seen.
+ * gives the same string, even if the snapshot already includes some of them.
  *
  * MAKE applies its edits to an empty collection, and stores the result under the key. EDIT changes a
  * collection only if it has this type and version, and increments the version. Any other collection already
@@ -102,7 +103,7 @@ enum {
     BZD_FLUSH_ALL = (1 << BZD_NARROW_KEYSPACES) - 1,
 };
 
-/** A record taken apart; the slices are borrowed. */
+/** A decoded record. Its slices point into memory that it does not own. */
 struct bzd_record {
     enum bzd_record_type type;
     unsigned keyspace;
@@ -171,13 +172,13 @@ static inline bool bzd_record_fits_snapshot(enum bzd_record_type type) {
            type == BZD_RECORD_ADOPT || type == BZD_RECORD_ATTACH || type == BZD_RECORD_WIDE_MAP;
 }
 
-/** Bytes bzd_record_encode() writes. */
+/** Returns the number of bytes that bzd_record_encode() writes. */
 size_t bzd_record_size(const struct bzd_record *record);
-/** Writes a record; returns the address behind it. */
+/** Encodes a record at `to`, and returns the address after its last byte. */
 uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record);
 /** Writes the bytes of a SET record that precede its value, and returns their end. */
 uint8_t *bzd_record_encode_set_head(uint8_t *to, const struct bzd_record *set);
-/** Reads the next record; false: not valid, the cursor is of no more use. */
+/** Decodes the next record. Returns false if it is not valid, and the cursor must then not be used again. */
 bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out);
 /** Reads a record that this process has encoded. It skips the edits without checking them. */
 bool bzd_record_decode_trusted(struct bzd_cursor *cursor, struct bzd_record *record_out);

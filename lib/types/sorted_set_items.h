@@ -21,8 +21,8 @@
 #include "types/type.h"
 
 enum { HASH_SIZE = 4, NAME_AT = HASH_SIZE + 9 };
-/* This flag in the first byte of a member says that its index item includes the name. Without the flag, only
- * the index can tell. */
+/* This flag in the first byte of a member says that its index item includes the name. If the flag is clear,
+ * the index item may or may not include the name. */
 enum { NAME_IS_INDEXED = 0x10 };
 
 struct member {

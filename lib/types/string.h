@@ -20,7 +20,7 @@ struct bzd_string_number {
 /** Adds to an integer. An absent value counts as 0. It may return NOT_A_NUMBER or OUT_OF_RANGE. */
 blitzdb_status bzd_string_increment(const struct bzd_slice *value, int64_t delta,
                                     struct bzd_string_number *value_out, int64_t *sum_out);
-/** Adds to a floating-point number in the same way. */
+/** Works like bzd_string_increment() for floating-point numbers. */
 blitzdb_status bzd_string_increment_double(const struct bzd_slice *value, double delta,
                                            struct bzd_string_number *value_out, double *sum_out);
 

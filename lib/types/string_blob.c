@@ -26,7 +26,7 @@ static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, si
     BZD_ASSERT(written <= size);
     BZD_ASSERT(size <= capacity);
     *is_spare_out = bzd_heap_take_spare(home.heap, &block);
-    /* The old block of a growing string becomes a spare. Freeing one keeps them from piling up. */
+    /* Each reallocation of a growing string leaves a spare block, so free one to keep them from piling up. */
     if (!*is_spare_out && capacity > size)
         (void)bzd_heap_free_oldest_spare(home.heap);
     if (!*is_spare_out &&
@@ -42,7 +42,7 @@ static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, si
 
 struct bzd_string_blob *bzd_string_blob_create_unfilled(struct bzd_home home, size_t size) {
     bool is_spare;
-    /* The bytes may arrive slowly, so the caller does not wait for all pages of a very large blob. */
+    /* The bytes may arrive slowly, so at most one region's size of a very large blob is faulted in now. */
     return allocate(home, size < BZD_REGION_SIZE ? size : BZD_REGION_SIZE, size, size, &is_spare);
 }
 
@@ -54,8 +54,7 @@ struct bzd_string_blob *bzd_string_blob_create_padded(struct bzd_home home, stru
         return NULL;
     if (value.size > 0)
         memcpy(blob->bytes, value.data, value.size);
-    /* A new mapping is left untouched, because faulting in all its pages would hold the caller's lock for
-     * long. */
+    /* A new mapping is already zeroed. Touching all its pages would hold the caller's lock for too long. */
     if (is_spare || bzd_string_blob_bytes(blob) <= BZD_REGION_SIZE)
         memset(blob->bytes + value.size, 0, size - value.size);
     return blob;

@@ -40,7 +40,10 @@ static inline size_t bzd_patched_size(size_t size, struct bzd_patch patch) {
     return bzd_patch_end(patch) > size ? bzd_patch_end(patch) : size;
 }
 
-/** Patches a string of `size` bytes that has room for it. The patch may overlap the string. */
+/**
+ * Applies a patch to a string of `size` bytes, whose memory must be large enough for the result. A gap before
+ * the patch is filled with zeros. The patch may overlap the string.
+ */
 void bzd_patch_write(uint8_t *string, size_t size, struct bzd_patch patch);
 
 /** Makes a blob with one owner that holds a copy of `value`. Returns NULL if there is no memory. */
@@ -56,19 +59,22 @@ static inline void bzd_string_blob_retain(struct bzd_string_blob *blob) {
 }
 
 void bzd_string_blob_release(struct bzd_heap *heap, struct bzd_string_blob *blob);
-/** Releases a blob whose memory may be kept for the next large value. */
+/** Drops a reference to a blob. If it was the last, the heap may keep the memory for the next large value. */
 void bzd_string_blob_recycle(struct bzd_heap *heap, struct bzd_string_blob *blob);
 
 static inline struct bzd_slice bzd_string_blob_value(const struct bzd_string_blob *blob) {
     return bzd_slice_of(blob->bytes, blob->size);
 }
 
-/** Returns the memory that a blob takes. NULL is allowed. */
+/** Returns the bytes of memory that a blob takes, or 0 if `blob` is NULL. */
 static inline size_t bzd_string_blob_bytes(const struct bzd_string_blob *blob) {
     return blob != NULL ? sizeof *blob + blob->capacity : 0;
 }
 
-/** Returns true if the blob has exactly the `owners` that the caller knows of, and is not pinned. */
+/**
+ * Returns true if the blob is *private*: its reference count equals `owners`, which is the number of
+ * references that the caller accounts for, and no reader has pinned it.
+ */
 bool bzd_string_blob_is_private(struct bzd_heap *heap, const struct bzd_string_blob *blob, unsigned owners);
 /** Patches a private blob that has the capacity for it. */
 void bzd_string_blob_write(struct bzd_string_blob *blob, struct bzd_patch patch);
@@ -76,7 +82,7 @@ void bzd_string_blob_write(struct bzd_string_blob *blob, struct bzd_patch patch)
 /** Patches a private blob and sets its size, which may be smaller than before. */
 void bzd_string_blob_rewrite(struct bzd_string_blob *blob, struct bzd_patch patch, size_t size);
 
-/** Pins the blob as bzd_arena_pin() does, and returns the arena that unpins it in `arena_out`. */
+/** Pins the blob as bzd_arena_pin() does. `arena_out` receives the arena that is needed to unpin it. */
 struct bzd_region *bzd_string_blob_pin(struct bzd_heap *heap, const struct bzd_string_blob *blob,
                                        struct bzd_arena **arena_out);
 /** Returns true if moving the blob helps its arena to give memory back. */
@@ -102,8 +108,11 @@ blitzdb_status bzd_undo_push(struct bzd_undo **log, const blitzdb_env *env,
 void bzd_undo_pop(struct bzd_undo **log, const blitzdb_env *env);
 /** Empties an undo log without applying it. */
 void bzd_undo_clear(struct bzd_undo **log, const blitzdb_env *env);
-/** Reverts all patches in a private blob and turns the log into a redo log, so that a second call makes them
- * again. Appended bytes stay in the blob, after its end. Returns the cost. */
+/**
+ * Reverts all patches in a private blob and turns the log into a redo log, so that a second call reapplies
+ * them. Appended bytes stay in the blob's memory, beyond its size. Returns the sum of bzd_undo_cost() over
+ * the log.
+ */
 size_t bzd_undo_swap(struct bzd_undo **log, struct bzd_string_blob *blob);
 /** Returns a private copy of a blob to which the log can be applied, or NULL if there is no memory. */
 struct bzd_string_blob *bzd_undo_copy_blob(const struct bzd_undo *log, struct bzd_home home,

@@ -1,6 +1,6 @@
 #include "types/string_buffer.h"
 
-/** Returns true if another buffer of `bytes` fits. */
+/** Returns true if another buffer of `bytes` bytes would stay within the heap's `buffer_bytes_max`. */
 static bool has_room(const struct bzd_heap *heap, size_t bytes) {
     const uint64_t most = heap->buffer_bytes_max;
     return bytes <= most && bzd_heap_buffer_bytes(heap) <= most - bytes;

@@ -41,8 +41,8 @@ struct bzd_found {
 struct bzd_type {
     const char *name;
     unsigned number; /**< ::blitzdb_type */
-    unsigned parts;  /**< the ::bzd_element_parts that its elements may have */
-    unsigned edits;  /**< a bit for each ::bzd_edit_kind that it accepts */
+    unsigned parts;  /**< a bit mask of the ::bzd_element_parts that its elements may have */
+    unsigned edits;  /**< a bit mask with bit (1 << kind) set for each ::bzd_edit_kind that it accepts */
     unsigned tree_count;
     /**
      * The first tree has an item for each element. A second tree is derived from it, and indexes the names if
@@ -62,19 +62,25 @@ struct bzd_type {
     void (*locate)(const struct bzd_tree *trees, const blitzdb_range *range, uint64_t *begin_out,
                    uint64_t *end_out);
     /**
-     * Applies an edit. Its ranks must exist, or its name must have been searched for, and found if it is to
-     * be removed. A failure changes no element, except in a CUT of more than one element.
+     * Applies an edit. For an edit by rank, the ranks must exist. For an edit by name, `found` must be the
+     * result of `find`, and a REMOVE or EXPIRE needs the name to exist. A failure changes no element, except
+     * in a CUT of more than one element.
      */
     blitzdb_status (*apply)(struct bzd_tree *trees, const struct bzd_edit *edit, struct bzd_found *found);
     /** Returns the bytes that a new collection reserves for the elements after its first. It may be NULL. */
     uint32_t (*room)(const blitzdb_element elements[], size_t count);
-    /** Fills empty trees, which stay empty after a failure (value_load.h). It may be NULL. */
+    /** Adds the elements of a bulk load to the trees; see value_load.h. It may be NULL. */
     blitzdb_status (*load)(struct bzd_tree *trees, struct bzd_load *load);
-    /** Returns the hash under which `find` looks for a name. If it is NULL, that is bzd_heap_hash(). */
+    /**
+     * Returns the hash under which `find` looks for a name. If this field is NULL, bzd_heap_hash() is used.
+     */
     uint32_t (*hash)(const struct bzd_heap *heap, struct bzd_slice name);
-    /** Returns true if an element may have this name. If it is NULL, every name is allowed. */
+    /** Returns true if an element may have this name. If this field is NULL, every name is allowed. */
     bool (*is_name)(struct bzd_slice name);
-    /** Returns the length that users see in a type that hides its elements. It is NULL in other types. */
+    /**
+     * Returns the length that users see, for a type whose elements are internal (streams and JSON). It is
+     * NULL in other types.
+     */
     uint64_t (*length)(const struct bzd_tree *trees);
 };
 

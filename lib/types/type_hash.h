@@ -27,8 +27,8 @@ static inline bzd_ref bzd_type_hash_root(const uint8_t *entry) {
 }
 
 /**
- * Prefetches as much of the root as a small hash has, and returns the root, or NULL if all fields have
- * expired.
+ * Prefetches the first two cache lines of a hash's root, which hold most of a small hash. Returns the root,
+ * or NULL if the hash is empty because all its fields have expired.
  */
 static inline __attribute__((always_inline)) const struct bzd_page *
 bzd_type_hash_load(const struct bzd_heap *heap, const uint8_t *entry) {
@@ -42,15 +42,15 @@ bzd_type_hash_load(const struct bzd_heap *heap, const uint8_t *entry) {
 }
 
 /**
- * Returns the value of a field, given its name and its bzd_heap_hash(). `data` is NULL if it is absent at
- * `now_ms`.
+ * Returns the value of a field, given its name and its bzd_heap_hash(). The result's `data` is NULL if the
+ * field is absent or has expired at `now_ms`.
  */
 struct bzd_slice bzd_type_hash_value(struct bzd_heap *heap, const uint8_t *entry, struct bzd_slice name,
                                      uint32_t hash, int64_t now_ms);
 
 /**
- * Returns the item that probably holds the field, or an empty slice if the root is not a page. It reads no
- * blob.
+ * Returns the first item whose one-byte tag matches `hash`, which is probably the wanted field. Returns an
+ * empty slice if there is none, or if the root is not a leaf page. It does not read the contents of a blob.
  */
 static inline struct bzd_slice bzd_type_hash_guess(const struct bzd_heap *heap, const struct bzd_page *root,
                                                    uint32_t hash) {

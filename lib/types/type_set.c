@@ -1,6 +1,6 @@
 /**
- * A set is a hashed tree whose items are its members, encoded as integer_item.h describes. The escape of an
- * item is not hashed.
+ * A set is a hashed tree whose items are its members, encoded as integer_item.h describes. An item's escape
+ * prefix is left out of its hash.
  *
  * A set of integers is an intset (intset.h) as long as that does not change the order that users may rely on:
  * either the integers came in ascending order, or the set has outgrown both its compact form and one page.

@@ -6,8 +6,8 @@
 
 enum { MEMBERS, NAME_INDEX }; /* the indexes of the two trees */
 enum { UNINDEXED_MAX = 128, SHORT_NAME_MAX = 24 };
-/* A CUT of more than a few members reads the whole name index if it removes at least one member in this many.
- */
+/* A CUT of more than FEW_MEMBERS that removes at least 1/FILTERED_SHARE of the set scans the whole name index
+ * instead of looking up each member. */
 enum { FEW_MEMBERS = 64, FILTERED_SHARE = 10 };
 
 static void decode(struct bzd_slice item, struct bzd_decoded *out) {
@@ -58,7 +58,7 @@ static bool has_name(const struct bzd_place *place, struct bzd_slice name) {
     return last_byte_of(own) == last_byte_of(name) && bzd_slice_equal(own, name);
 }
 
-/** Searches the page at whose beginning a place is. */
+/** Searches one page for a name. `place` starts at the page's first item, and ends at the member if found. */
 static bool find_in_page(struct bzd_place *place, struct bzd_slice name) {
     const uint8_t *sizes = bzd_page_sizes(place->page), *body = place->body;
     const uint8_t last = last_byte_of(name);
@@ -83,7 +83,7 @@ static bool find_by_scan(const struct bzd_tree *trees, struct bzd_slice name, st
 
 /**
  * Searches the name index. An item without a name is verified in the ordered tree. With `needs_place`, the
- * member is sought there in any case.
+ * member is always looked up in the ordered tree, so that `out` has its place there.
  */
 static bool find_by_index(const struct bzd_tree *trees, struct bzd_slice name, bool needs_place,
                           struct bzd_found *out) {
@@ -106,8 +106,10 @@ static bool find_by_index(const struct bzd_tree *trees, struct bzd_slice name, b
     return false;
 }
 
-/** Finds the index item of a member that is in the ordered tree. Only a failed load or CUT, or a change that
- * has not ended, can leave it without one. */
+/**
+ * Finds the index item of a member that is in the ordered tree. Only a failed load or CUT, or a change that
+ * has not ended, can leave a member without an index item.
+ */
 static bool find_index_item(const struct bzd_tree *trees, struct member member, struct bzd_found *out) {
     struct bzd_place *place = &out->places[NAME_INDEX];
     out->hash = bzd_heap_hash(trees->home.heap, member.name);
@@ -140,14 +142,17 @@ const blitzdb_element *bzd_sorted_set_look_up(const struct bzd_tree *trees, stru
     return found_out->is_there ? &found_out->it.element : NULL;
 }
 
-/** Counts the members whose score has a lower key than this one. */
+/** Counts the members whose score, mapped by key_of_bits(), is less than `key`. */
 static uint64_t rank_of_key(const struct bzd_tree *trees, uint64_t key) {
     struct bzd_place place;
     (void)bzd_place_at_bound(&place, &trees[MEMBERS], &(struct bzd_bound){.key = key, .is_before = is_below});
     return bzd_place_rank(&place);
 }
 
-/** Counts the members before a name, or up to it. Scores are ignored, so the names must be in order. */
+/**
+ * Counts the members whose names are less than `name`, or also equal if `is_included`. Scores are ignored, so
+ * the members must be in the order of their names.
+ */
 static uint64_t rank_of_name(const struct bzd_tree *trees, const void *name, size_t size, bool is_included) {
     const struct bzd_bound bound = {0, is_included ? is_at_most : is_below, bzd_slice_of(name, size)};
     return bzd_tree_count_before(&trees[MEMBERS], &bound);
@@ -231,8 +236,10 @@ static blitzdb_status prepare_tie(struct bzd_tree *trees, struct bzd_place place
 
 /* -- Changing ---------------------------------------------------------------------------------------- */
 
-/** Removes a member again from the ordered tree, if it is there. This cannot fail, because its path is not
- * shared. */
+/**
+ * Undoes the insertion of a member into the ordered tree, and returns false if the member is not there. The
+ * removal needs no memory, because the insertion has left the pages on its path unshared.
+ */
 static __attribute__((cold)) bool take_back(struct bzd_tree *trees, struct member member) {
     struct bzd_place place;
     return seek(&place, trees, member) && has_name(&place, member.name) &&
@@ -495,8 +502,9 @@ static struct bzd_item index_item_at(const void *user, size_t index, uint8_t scr
 }
 
 /**
- * Seeks a new member, and counts the members that follow it before the next old score. So the first new
- * member with an old score is always sought, and can prepare the tie.
+ * Finds the place for the new member at `index`, and returns how many new members can be inserted there in a
+ * row, or 0 if there is no memory. A row ends before the next existing score. So the first new member that
+ * ties with an existing one always starts a row, and prepare_tie() is called for it.
  */
 static size_t seek_run(const void *user, size_t index, struct bzd_place *place_out) {
     const struct bzd_load *load = user;
@@ -527,7 +535,7 @@ static __attribute__((cold)) void take_all_back(struct bzd_tree *trees, const st
     }
 }
 
-/** As in build_name_index(), lack of memory for a new index is harmless. */
+/** Bulk-loads members. Failing to allocate a new name index is harmless, as in build_name_index(). */
 static blitzdb_status load_all(struct bzd_tree *trees, struct bzd_load *load) {
     struct bzd_item_source source = {.count = load->taken, .at = member_at, .user = load, .seek = seek_run};
     const bool was_empty = trees[MEMBERS].root == 0;

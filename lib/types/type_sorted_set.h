@@ -29,10 +29,13 @@ struct bzd_score_change {
  */
 blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb_element *element,
                                            struct bzd_found *found, struct bzd_score_change *change_out);
-/** Completes or undoes such a change. Neither needs memory. */
+/** Completes a change from bzd_sorted_set_begin_change(), or undoes it if `is_undone`. It cannot fail. */
 void bzd_sorted_set_end_change(struct bzd_tree *trees, const struct bzd_score_change *change, bool is_undone);
 
-/** Returns true if a CUT of these ranks needs no memory for the name index, if there is one. */
+/**
+ * Returns true if a CUT of these ranks certainly needs no allocation for the name index, because there is no
+ * index or the pages that it would change are not shared.
+ */
 bool bzd_sorted_set_owns_names(const struct bzd_tree *trees, uint64_t rank, uint64_t count);
 
 #endif

@@ -194,7 +194,7 @@ void bzd_row_find(const struct bzd_tree *trees, const struct bzd_row_name *name,
 
 void bzd_row_find_next(const struct bzd_tree *trees, const struct bzd_row_name *name,
                        struct bzd_found *found) {
-    enum { STEPS_MAX = 12 }; /* A few consumers that take turns leave this many rows between their own. */
+    enum { STEPS_MAX = 12 }; /* When a few consumers take turns, one's rows are at most this far apart. */
     const struct bzd_slice bytes = {name->bytes, name->size};
     const struct search search = {{key_of(NULL, bytes), is_before, bytes}, name->rest};
     for (unsigned i = 0; found->is_there && i < STEPS_MAX && bzd_place_step(found->places, false); i++) {
@@ -267,8 +267,8 @@ static blitzdb_status put_row(struct bzd_tree *trees, const blitzdb_element *row
 }
 
 /**
- * Puts a pending row and its index item. The index item that has to be removed at the end, whether old or
- * new, is unshared by then, so removing it cannot fail.
+ * Puts a pending row and its index item. At the end it removes the old index item, or the new one after a
+ * failure. That item's page is not shared by then, so the removal cannot fail.
  */
 static blitzdb_status put_pending(struct bzd_tree *trees, const blitzdb_element *row,
                                   struct bzd_found *found) {

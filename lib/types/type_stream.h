@@ -27,7 +27,10 @@ enum bzd_row_section {
     BZD_ROW_GROUP,
     BZD_ROW_CONSUMER,
     BZD_ROW_CONSUMER_NAME,
-    /** The number of the group is added to this, and an id follows. The value begins with the consumer. */
+    /**
+     * A pending row's section is this plus its group's number, and an id follows. The row's value begins with
+     * the number of the consumer.
+     */
     BZD_ROW_PENDING = 8,
     BZD_ROW_ENTRY = 0xF0, /**< not a section number, but the smallest first byte of an id */
 };
@@ -58,7 +61,7 @@ static inline struct bzd_row_name bzd_row_section(uint64_t section) {
 
 /** Returns the prefix of a consumer's ids in the second tree. */
 struct bzd_row_name bzd_row_owner(uint64_t group, uint64_t consumer);
-/** Returns the id that an item has at `offset`. */
+/** Decodes the stream id that begins at byte `offset` of an item. */
 blitzdb_stream_id bzd_row_id(struct bzd_slice item, size_t offset);
 /** Gets the number of the group and the id of a pending row. Returns false for any other item. */
 bool bzd_row_split_pending(struct bzd_slice item, uint64_t *group_out, blitzdb_stream_id *id_out);
@@ -66,8 +69,8 @@ bool bzd_row_split_pending(struct bzd_slice item, uint64_t *group_out, blitzdb_s
 /** Searches for a row, as the `find` of type.h does. */
 void bzd_row_find(const struct bzd_tree *trees, const struct bzd_row_name *name, struct bzd_found *out);
 /**
- * Searches for a row with an id, and first tries the rows that follow `found`. That is the result of an
- * earlier search in the same unchanged tree, unless its `is_there` is false.
+ * Searches for a row whose name has an id. If `found->is_there` is true, `found` must be the result of an
+ * earlier search in the same, unchanged tree, and the rows just after it are tried first.
  */
 void bzd_row_find_next(const struct bzd_tree *trees, const struct bzd_row_name *name,
                        struct bzd_found *found);

@@ -75,8 +75,8 @@ static inline bool bzd_value_has_deadlines(const struct bzd_value *value) {
 }
 
 /**
- * Returns the number of elements. Expired ones are left out only if there are at most ::BZD_FEW_ELEMENTS in
- * all.
+ * Returns the number of elements. Expired elements are subtracted only if the collection has at most
+ * ::BZD_FEW_ELEMENTS elements, and `now_ms` is not 0.
  */
 uint64_t bzd_value_length(const struct bzd_value *value, int64_t now_ms);
 /** Returns true if bzd_value_length() would return 0. */
@@ -109,8 +109,8 @@ bool bzd_value_can_apply(const struct bzd_value *value, const struct bzd_edit *e
  */
 blitzdb_status bzd_value_apply(struct bzd_value *value, struct bzd_slice edits);
 /**
- * Appends PUTs for the elements from `*rank` on until the buffer has `bytes` bytes, and advances `*rank`. It
- * may return NO_MEMORY.
+ * Appends PUTs for the elements from `*rank` on until the buffer has at least `bytes` bytes or no element is
+ * left, and advances `*rank`. It may return NO_MEMORY.
  */
 blitzdb_status bzd_value_save(const struct bzd_value *value, uint64_t *rank, size_t bytes,
                               struct bzd_buffer *edits);

@@ -2,7 +2,7 @@
 
 #include "pages/shared_runs.h"
 
-/* Work is counted in comparisons of two elements, and one call may do as many as it may append bytes. */
+/* Work is counted in comparisons of two elements. A call that may append N bytes may do N units of work. */
 enum { COST_SEARCH = 16, COST_EDIT = 64 };
 
 /** The elements of one view in a gap. */
@@ -88,7 +88,10 @@ static blitzdb_status advance_by_name(struct gap *gap) {
     return status;
 }
 
-/** The edited list consists of the new elements that were passed, followed by the old ones that were not. */
+/**
+ * Emits the next edit for a list. At this point the edited list consists of the new elements that have been
+ * passed, followed by the old elements that have not.
+ */
 static blitzdb_status advance_by_rank(struct gap *gap) {
     struct side *before = &gap->before, *after = &gap->after;
     if (left_of(before) > 0 && left_of(before) != left_of(after)) {

@@ -3,8 +3,8 @@
 #include <math.h>
 
 /*
- * Below the minimum, filling an empty collection one by one is faster. A tree could not count more than the
- * maximum.
+ * Below LOAD_COUNT_MIN elements, adding them one by one to an empty collection is faster. LOAD_COUNT_MAX
+ * keeps the number of elements within what a tree can count.
  */
 enum { LOAD_COUNT_MIN = 8, LOAD_COUNT_MAX = INT32_MAX };
 
@@ -47,8 +47,10 @@ static void distribute(struct bzd_load *load) {
         load->by_hash[--ends[bucket_of(load, i)]] = &load->elements[i];
 }
 
-/** Inserts an element among the `taken` ones of `by_hash`, or returns false if its name is there. Only its
- * own bucket is searched. The hash has a secret key, so distinct names cannot be chosen to crowd one bucket.
+/**
+ * Inserts an element into the sorted first `taken` elements of `by_hash`, or returns false if one of them has
+ * the same name. Only its own bucket is searched. The hash has a secret key, so distinct names cannot be
+ * chosen to crowd one bucket.
  */
 static bool insert_by_hash(struct bzd_load *load, const blitzdb_element *element) {
     const uint32_t hash = load->hashes[bzd_load_index(load, element)];

@@ -2,10 +2,10 @@
  * @file
  * @brief Bulk loading: the new elements of a collection are sorted once, and are written a page at a time.
  *
- * A load takes the first element of each new name. Once the caller has added the repeats one by one, the
- * result has the elements, the order and the compact form that adding all of them one by one would give. This
- * module finds the repeats and orders the elements by hash. The `load` function of the type (type.h) turns
- * the elements into the items of its trees.
+ * A load adds only the first element with each new name. The caller then adds the other elements, the
+ * *repeats*, one by one. After that, the result has the elements, the order and the compact form that adding
+ * all of them one by one would give. This module finds the repeats and orders the elements by hash. The
+ * `load` function of the type (type.h) turns the elements into the items of its trees.
  */
 #ifndef BZD_VALUE_LOAD_H
 #define BZD_VALUE_LOAD_H
@@ -20,7 +20,9 @@
  * case.
  */
 blitzdb_status bzd_value_load_begin(const struct bzd_value *value, struct bzd_load *load);
-/** Adds the chosen elements, which are at least one. NO_MEMORY changes no element, but may replace the roots.
+/**
+ * Adds the chosen elements, of which there must be at least one. After NO_MEMORY the elements are unchanged,
+ * but the roots of the trees may have changed.
  */
 blitzdb_status bzd_value_load(struct bzd_value *value, struct bzd_load *load);
 
