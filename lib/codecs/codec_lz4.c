@@ -8,7 +8,7 @@
 
 enum {
     LZ4_DICTIONARY_BYTES = 64 * 1024, /* LZ4 cannot refer to more. */
-    LZ4_HIGH_LEVEL = 4,               /* Higher levels gain another 1 %. */
+    LZ4_HIGH_LEVEL = 4,               /* Higher levels save only about 1 % more. */
     WINDOW_ROOM = 8192, /* The bytes that follow the dictionary in a window; see decompress_lz4(). */
 };
 
@@ -59,7 +59,9 @@ static void destroy_lz4(void *handle) {
     free_memory(dictionary);
 }
 
-/** Creates the loaded stream of a mode, and adds its size to `*memory`. Returns false if there is no memory.
+/**
+ * Creates the stream of a mode, loads the dictionary into it, and adds the stream's size to `*memory`.
+ * Returns false if there is no memory.
  */
 static bool load_stream(struct lz4_dictionary *dictionary, enum lz4_context mode, size_t *memory) {
     const struct lz4_functions *lz4 = &dictionary->lz4;
@@ -116,7 +118,9 @@ static size_t recompress_lz4(void *handle, const void *value, size_t size, void 
     return compress_in_mode(handle, bzd_slice_of(value, size), compressed_out, room, LZ4_HIGH);
 }
 
-/** Returns a copy of the dictionary that is followed by ::WINDOW_ROOM, or NULL if there is no memory. */
+/**
+ * Returns a buffer with a copy of the dictionary and ::WINDOW_ROOM bytes after it, or NULL without memory.
+ */
 static char *take_window(struct lz4_dictionary *dictionary) {
     char *window = bzd_context_pool_take(&dictionary->pools[LZ4_WINDOW]);
     if (window == NULL && (window = bzd_alloc(blitzdb_env_default(), dictionary->size + WINDOW_ROOM)) != NULL)

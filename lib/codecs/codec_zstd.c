@@ -6,7 +6,7 @@
 #include "os/symbols.h"
 
 enum {
-    SAMPLES_PER_DICTIONARY = 4, /* A small sample gives a dictionary of this part of its size. */
+    SAMPLES_PER_DICTIONARY = 4, /* A dictionary is at most a quarter of the size of its samples. */
     ZSTD_DICTIONARY_BYTES = 112 * 1024,
     HEADERLESS_SIZE_MAX = 4096, /* Larger values keep their headers; see put_headers(). */
     FRAME_HEADER_SIZE = 6,
@@ -16,7 +16,10 @@ enum {
 /** The kinds of contexts: an encoder for compression, one for recompression, and a decoder. */
 enum zstd_context { ZSTD_FAST, ZSTD_THOROUGH, ZSTD_DECODER, ZSTD_CONTEXTS };
 
-/** The settings of the two encoders. Compression levels with the same results need much larger tables. */
+/**
+ * The settings of the two encoders. They are set one by one, because zstd's predefined levels need much
+ * larger tables for the same results.
+ */
 static const struct {
     uint8_t number;
     uint8_t values[ZSTD_THOROUGH + 1];
@@ -35,7 +38,9 @@ static const struct {
     "ZSTD_sizeof_CCtx\0ZSTD_createDCtx\0ZSTD_freeDCtx\0ZSTD_CCtx_setParameter\0"                             \
     "ZSTD_CCtx_loadDictionary\0ZSTD_compress2\0ZSTD_decompress_usingDDict\0"
 
-/** Each size that these functions return is an error code if it is above the room that they were given. */
+/**
+ * The functions of libzstd. Where one returns a size, a result above its `room` argument is an error code.
+ */
 struct zstd_functions {
     size_t (*train)(void *dictionary, size_t room, const void *samples, const size_t *sizes, unsigned count);
     void *(*create_decoder_dictionary)(const void *bytes, size_t size);
@@ -103,7 +108,7 @@ static void *create_encoder(const struct zstd_dictionary *dictionary, enum zstd_
         return NULL;
     for (size_t i = 0; i < sizeof zstd_parameters / sizeof *zstd_parameters; i++)
         (void)zstd->set_parameter(context, zstd_parameters[i].number, zstd_parameters[i].values[kind]);
-    /* An encoder builds its tables for its first frame. */
+    /* Compress a dummy frame, because an encoder allocates its tables only for its first frame. */
     if (zstd->load_dictionary(context, dictionary->bytes, dictionary->size) == 0 &&
         zstd->compress(context, frame, sizeof frame, "", 1) <= sizeof frame)
         return context;

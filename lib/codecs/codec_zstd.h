@@ -13,8 +13,8 @@
 const blitzdb_codec *bzd_codec_zstd_load(void);
 
 /**
- * Writes the bytes of a dictionary, and returns their number. If libzstd is missing or cannot train on the
- * samples, the bytes are the first samples themselves.
+ * Trains a dictionary of at most `size_max` bytes into `bytes_out`, and returns its size. If libzstd is
+ * missing or cannot train on the samples, the bytes are the first samples themselves.
  */
 size_t bzd_codec_zstd_train(const void *samples, const size_t sizes[], size_t count, char *bytes_out,
                             size_t size_max);

@@ -1,8 +1,9 @@
 /**
  * @file
- * @brief A lock-free pool of the contexts of a codec that no thread uses at the moment.
+ * @brief A lock-free pool of a codec's idle contexts.
  *
- * Each thread begins its search at a slot of its own, so it usually gets the context that is in its cache.
+ * Each thread begins its search at a slot that its id selects, so it usually gets the context that is in its
+ * processor's cache.
  */
 #ifndef BZD_CONTEXT_POOL_H
 #define BZD_CONTEXT_POOL_H
@@ -21,7 +22,9 @@ struct bzd_context_pool {
 
 /** Takes a context out of a pool, or returns NULL if the pool is empty. */
 void *bzd_context_pool_take(struct bzd_context_pool *pool);
-/** Returns a context to a pool. The result is NULL, or a context that has no room there and must be freed. */
+/**
+ * Puts a context back into a pool. Returns NULL or, if the pool is full, a context that the caller must free.
+ */
 void *bzd_context_pool_return(struct bzd_context_pool *pool, void *context);
 
 #endif
