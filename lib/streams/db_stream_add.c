@@ -1,7 +1,10 @@
 /** The calls of stream.h that append an entry, or set the id that comes next. */
 #include "streams/db_stream_remove.h"
 
-/** Shared lists of field names are kept as long as their stream, so they are limited in number and size. */
+/**
+ * Entries with the same field names share one list of those names. A list is kept as long as its stream
+ * exists, so the number and the size of the lists are limited.
+ */
 enum { LISTS_MAX = 32, LIST_SIZE_MAX = 2048 };
 
 static blitzdb_status choose_id(struct bzd_stream_update *update, blitzdb_stream_id last,

@@ -17,7 +17,7 @@ struct delivering {
     bool has_moved; /**< The group has changed, and its row has yet to be written. */
     bool holds;     /**< `held` has yet to be written. */
     struct bzd_stream_pending held;
-    uint64_t held_rank; /**< the rank of its row, or 0 if that is new or unknown */
+    uint64_t held_rank; /**< the rank of the row of `held`, or 0 if the row is new or its rank is unknown */
 };
 
 /* -- Results ----------------------------------------------------------------------------------------- */
@@ -47,7 +47,10 @@ static void save_result(struct delivering *delivering, blitzdb_stream_id id, con
 
 enum { SHOW_PRESENT = 1, SHOW_REMOVED = 2 };
 
-/** Passes the saved entries to the caller, and returns true if the caller wants more. */
+/**
+ * Passes saved entries to `see`. `which` is a mask of SHOW_PRESENT and SHOW_REMOVED that selects them.
+ * Returns false if `see` has asked to stop.
+ */
 static bool show(const struct bzd_buffer *shown, unsigned which, blitzdb_stream_entry_fn see, void *user) {
     struct bzd_stream_entry entry;
     for (size_t at = 0; at < shown->size; at += sizeof entry + entry.list.size + entry.values.size) {
@@ -75,7 +78,10 @@ static void put_held(struct delivering *delivering) {
     bzd_stream_update_put_pending(delivering->update, &delivering->held);
 }
 
-/** Writes a pending row later, because the last write of a call can be made in place. */
+/**
+ * Postpones the write of a pending row, after writing the row that was postponed before. The call's last
+ * write is thus known to be the last, and can be made in place.
+ */
 static void hold(struct delivering *delivering, const struct bzd_stream_pending *pending, uint64_t rank) {
     put_held(delivering);
     delivering->holds = true;
@@ -212,7 +218,7 @@ static void claim(struct delivering *delivering) {
 static void end_delivery(struct delivering *delivering, bool puts_consumer) {
     struct bzd_stream_update *update = delivering->update;
     const bool puts_pending = delivering->holds;
-    if (update->outcome.new_consumers > 0) /* The row of the consumer moves all pending rows. */
+    if (update->outcome.new_consumers > 0) /* A new consumer's row shifts the ranks of all pending rows. */
         delivering->held_rank = 0;
     update->next_edit = puts_consumer || puts_pending ? BZD_THEN_A_PUT : BZD_THEN_NOTHING;
     if (delivering->has_moved)

@@ -3,7 +3,9 @@
 #include "streams/rows.h"
 #include "write/spot.h"
 
-/** The cost of returning a row that needs searches for other rows, in units of one element. */
+/**
+ * The cost of returning a row that requires lookups of other rows, relative to returning one plain element.
+ */
 enum { SEARCHING = 16 };
 
 static blitzdb_status begin(struct bzd_reading *reading, const blitzdb *db, const void *key,
@@ -78,8 +80,8 @@ blitzdb_status blitzdb_stream_describe(blitzdb *db, const void *key, size_t key_
 /* -- Groups and consumers ---------------------------------------------------------------------------- */
 
 /**
- * Prepares to read the groups, or the consumers of one group. `name` selects a single row, unless its `rest`
- * is NULL.
+ * Prepares to read the groups, or the consumers of one group. If `name.rest.data` is NULL, all of these rows
+ * are selected, and otherwise only the row with that name.
  */
 static void pick(struct bzd_reading *reading, struct bzd_rows *rows, struct bzd_row_name name,
                  uint64_t *count_out) {
@@ -140,7 +142,7 @@ struct visit {
     struct bzd_slice consumer;
     struct bzd_rows rows;
     blitzdb_stream_span span; /**< the span of pending entries */
-    int64_t now_ms;           /**< set if the span asks for idle entries */
+    int64_t now_ms;           /**< the current time; it is read only if the span has a minimum idle time */
 };
 
 static blitzdb_status begin_visit(struct visit *visit, const blitzdb *db, const void *key, size_t key_size,
@@ -168,8 +170,10 @@ struct owned_start {
     uint64_t consumer, rank;
 };
 
-/** Counts the pending entries of a consumer. Its ids end where those of the next number begin, which saves a
- * search if that consumer is counted next. */
+/**
+ * Counts the pending entries of a consumer. Its ids end at the rank where those of the consumer with the next
+ * number begin. That rank is stored in `known`, which saves a search if that consumer is counted next.
+ */
 static uint64_t count_owned(const struct visit *visit, uint64_t consumer, struct owned_start *known) {
     const struct bzd_tree *index = &visit->reading.value.trees[1];
     struct bzd_row_name owner = bzd_row_owner(visit->group.number, consumer);

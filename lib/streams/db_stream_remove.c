@@ -10,7 +10,10 @@ static bool has_both(unsigned flags, unsigned pair) {
     return (flags & pair) == pair;
 }
 
-/** Counts the removed entries in the head row, which also keeps the last id from now on. */
+/**
+ * Adds the number of removed entries to the head row. The row then also stores the last id, because the entry
+ * with that id may be gone.
+ */
 static void note_removed(struct bzd_stream_update *update, struct bzd_stream_head *head) {
     head->gone += update->outcome.removed;
     if (update->outcome.removed > 0)
@@ -29,9 +32,10 @@ struct window {
 };
 
 /**
- * Finds the ids of a window among the pending entries of one group. With DROP_PENDING it removes them there,
- * and otherwise it marks them in the window. Pending rows are ordered by group and id, so the search also
- * finds the next group that may have any. Returns the number of that group, or 0 if there is none.
+ * Looks up the ids of a window among the pending entries of one group. With DROP_PENDING it removes these
+ * pending entries, and otherwise it sets `is_pending` in the window. Pending rows are ordered by group and
+ * id, so the search also finds the next group that may have pending entries. Returns the number of that
+ * group, or 0 if there is none.
  */
 static uint64_t release_in_group(struct bzd_stream_update *update, struct window *window, uint64_t group) {
     const bool drops = bzd_stream_update_has(update, BLITZDB_STREAM_DROP_PENDING);
@@ -50,7 +54,7 @@ static uint64_t release_in_group(struct bzd_stream_update *update, struct window
             if (++at == window->count)
                 return group + 1;
         if (bzd_id_is_less(id, window->ids[at]))
-            continue; /* Its entry was deleted earlier. */
+            continue; /* This pending id is not in the window, because its entry was deleted earlier. */
         window->is_pending[at] = !drops;
         if (drops)
             (void)bzd_stream_update_remove(update, bzd_name_of_pending(group, id));
@@ -58,14 +62,18 @@ static uint64_t release_in_group(struct bzd_stream_update *update, struct window
     return 0;
 }
 
-/** Returns true if no further group can change the outcome for a window. */
+/**
+ * Returns true if the remaining groups need not be checked, because the window is empty or its only entry is
+ * already known to be pending.
+ */
 static bool is_decided(const struct window *window) {
     return window->count == 0 || (window->count == 1 && window->is_pending[0]);
 }
 
 /**
  * With DROP_PENDING, removes the ids of a window from the pending entries of all groups. With ONLY_ACKED, it
- * marks those that are pending instead, and shortens the window to the entries that all groups have read.
+ * instead marks the ids that are pending in any group, and shortens the window to the entries that all groups
+ * have read.
  */
 static void release_window(struct bzd_stream_update *update, struct window *window) {
     struct bzd_rows groups;
@@ -105,10 +113,13 @@ bool bzd_stream_take_options(const blitzdb_stream_options *given, struct bzd_str
            !has_both(flags, BLITZDB_STREAM_GIVEN_ID | BLITZDB_STREAM_GIVEN_MS);
 }
 
-/* The bytes that Redis needs for a node, and for an entry beyond the size of its item, roughly. */
+/* The approximate overhead in bytes that Redis has for each node of a stream, and for each entry. */
 enum { NODE_OVERHEAD = 20, ENTRY_OVERHEAD = 3 };
 
-/** A step of approximate trimming while it is being filled. It corresponds to a node of a Redis stream. */
+/**
+ * Approximate trimming removes only whole *steps*. A step is a run of consecutive entries that would fill one
+ * node of a Redis stream. This structure measures one step while entries are added to it.
+ */
 struct step {
     const blitzdb_stream_options *options;
     uint64_t count, bytes;
@@ -124,8 +135,10 @@ static bool extend_step(struct step *step, uint64_t count, uint64_t item_bytes) 
     return true;
 }
 
-/** Adds up to `most` entries of a page at once, or none if they do not fit, and moves the place past them. It
- * leaves out the last entry of the page. */
+/**
+ * Adds up to `most` consecutive entries of the current page to a step at once, and moves `place` past them.
+ * It adds none if they do not all fit or if the page has blobs, and it never adds the page's last entry.
+ */
 static void extend_within_page(struct step *step, struct bzd_place *place, uint64_t most) {
     uint64_t count = place->page->head.count - 1u - place->index;
     count = most < count ? most : count;
@@ -140,8 +153,10 @@ static void extend_within_page(struct step *step, struct bzd_place *place, uint6
 }
 
 /**
- * Returns how many of the `excess` entries from rank `first` on make up complete steps. A step is complete if
- * the next entry does not fit into it. After the last entry of the tree comes the one that is being added.
+ * Rounds the number of entries to trim down to whole steps (see `struct step`), as Redis trims only whole
+ * nodes. The candidates are the `excess` entries that begin at rank `first`. A step is whole if the entry
+ * after it would exceed the step's limit on entries or bytes. For a step at the end of the stream, that test
+ * uses the new entry that the call is appending.
  */
 static uint64_t count_whole_steps(const struct bzd_stream_update *update, uint64_t first, uint64_t excess) {
     enum { MEASURED_MAX = 10000, ID_SIZE = 8 };
@@ -186,7 +201,10 @@ struct bzd_ranks bzd_stream_excess(const struct bzd_stream_update *update, const
     return (struct bzd_ranks){first, first + excess};
 }
 
-/** Fills a window with up to `most` of the last `left` entries, as far as the option MIN_ID allows. */
+/**
+ * Fills a window with up to `most` ids, starting `left` entries before the end of the stream. With MIN_ID, it
+ * stops at the first id that is not below `min_id`.
+ */
 static void fill_window(const struct bzd_stream_update *update, struct window *window, uint64_t left,
                         uint64_t most) {
     struct bzd_rows rows;
@@ -209,8 +227,9 @@ static void cut_before(struct bzd_stream_update *update, uint64_t left, uint64_t
 }
 
 /**
- * Trims around the pending entries, and stops at the first entry that a group has not read. Positions are
- * counted from the end of the stream, because the removals do not change those.
+ * Trims while it respects consumer groups. With ONLY_ACKED it skips pending entries, and stops at the first
+ * entry that some group has not read. With DROP_PENDING it also removes the ids from the groups. Positions
+ * are counted from the end of the stream, because the removals do not change such positions.
  */
 static __attribute__((noinline)) void trim_minding_groups(struct bzd_stream_update *update, uint64_t excess) {
     struct window window;
@@ -314,7 +333,9 @@ static bool has_head(const struct bzd_value *stream) {
     return first.element.size == 1 && *(const uint8_t *)first.element.data == BZD_ROW_HEAD;
 }
 
-/** Removes one entry in place: its removal is piggybacked on the PUT of the head row, which keeps all ranks.
+/**
+ * Removes the call's only entry in place. The removal is queued, and is applied together with the later PUT
+ * of the head row ("piggybacked" in collections/editing.h). That PUT changes no rank.
  */
 static int32_t remove_only_entry(struct bzd_stream_update *update, struct bzd_stream_head *head,
                                  blitzdb_stream_id id) {

@@ -13,14 +13,16 @@
  */
 bool bzd_stream_take_options(const blitzdb_stream_options *given, struct bzd_stream_operation *operation);
 /**
- * Returns the ranks of the entries that the options trim. If `coming` is given, it counts that new entry too.
+ * Returns the ranks of the entries that the call's options trim. `coming` is NULL, or the id of an entry that
+ * is about to be appended and is counted as if it were already there.
  */
 struct bzd_ranks bzd_stream_excess(const struct bzd_stream_update *update, const blitzdb_stream_id *coming);
-/** Removes the excess entries, as far as the flags allow it. */
+/** Removes the excess entries. With ONLY_ACKED, it keeps the entries that a consumer group still needs. */
 void bzd_stream_trim(struct bzd_stream_update *update, struct bzd_stream_head *head, struct bzd_ranks excess);
 /**
- * Trims just before an append if at most one entry has to go. Returns false if the caller must trim
- * afterwards.
+ * Trims the stream before an append, which is possible if one existing entry has to go and the flags do not
+ * involve consumer groups. Returns true if nothing is left to trim, and false if the caller must call
+ * bzd_stream_trim() after the append.
  */
 bool bzd_stream_trim_ahead(struct bzd_stream_update *update, struct bzd_stream_head head,
                            struct bzd_ranks excess);

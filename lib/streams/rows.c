@@ -43,7 +43,9 @@ struct bzd_row_name bzd_name_of_consumer_number(uint64_t group, uint64_t consume
 
 /* -- Single rows ------------------------------------------------------------------------------------- */
 
-/** Decodes the varints that a row has, and leaves the remaining ones unchanged. */
+/**
+ * Decodes up to `count` varints from a row's value. If the row has fewer, the other numbers are unchanged.
+ */
 static void read_numbers(const blitzdb_element *row, uint64_t *numbers, size_t count) {
     const uint8_t *bytes = row->value;
     uint64_t number = 0;
@@ -142,8 +144,8 @@ blitzdb_stream_info bzd_rows_info(const struct bzd_value *stream) {
 }
 
 /**
- * Returns how many entries were ever added up to an id, or -1 if that is unknown. It is known at the end of a
- * stream, and at the beginning of a stream without holes.
+ * Returns how many entries were ever added up to and including `id`, or -1 if that is unknown. The count is
+ * known for the last id. It is also known for ids up to the first entry, unless a later entry was deleted.
  */
 static int64_t added_up_to(const blitzdb_stream_info *info, blitzdb_stream_id id) {
     if (!bzd_id_is_less(id, info->last_id))
@@ -153,7 +155,10 @@ static int64_t added_up_to(const blitzdb_stream_info *info, blitzdb_stream_id id
     return (int64_t)(info->added - info->length + !bzd_id_is_less(id, info->first_id));
 }
 
-/** Returns true if a group's `entries_read` is known, and no entry from its position on was removed by id. */
+/**
+ * Returns true if a group's `entries_read` is known, and no entry at or after the group's last delivered id
+ * has been deleted by id (XDEL).
+ */
 static bool can_count_on(const struct bzd_stream_group *group, const blitzdb_stream_info *info) {
     return group->entries_read >= 0 && (!bzd_id_is_less(BZD_ID_MIN, info->max_removed_id) ||
                                         bzd_id_is_less(info->max_removed_id, group->last_id));

@@ -2,15 +2,19 @@
  * @file
  * @brief The contents of the rows of a stream (types/type_stream.h), and functions that read them.
  *
- *     name                       value: varints, an id as two; those that are missing are 0
- *     0                          entries that are gone, least last id, greatest removed id, groups ever
- *     1  n                       the n-th list of fields: their number, then size and bytes of each name
- *     2  name                    a group: its number, last id, entries read + 1, consumers ever
- *     3  group  name             a consumer: its number, from 1; seen, active + 1
- *     4  group  consumer         its name, as bytes
- *     8 + group  id              pending: consumer or 0, delivered - id.ms modulo 2^64, deliveries - 1
- *     id                         an entry: n, or 0 and a list with its size; the values, with sizes but the
- * last
+ * Each row has a name and a value. Numbers in a value are varints, an id is two varints, and missing numbers
+ * at the end count as 0.
+ *
+ *     name                  kind       value
+ *     0                     head       removed entries, lower bound of the last id, greatest removed id,
+ *                                      groups created
+ *     1  n                  field list number of fields, then the size and bytes of each field name
+ *     2  name               group      its number, last delivered id, entries read + 1, consumers created
+ *     3  group  name        consumer   its number (from 1), seen time, active time + 1
+ *     4  group  consumer    name       the bytes of the name of the consumer with this number
+ *     8 + group  id         pending    consumer or 0, delivery time - id.ms modulo 2^64, deliveries - 1
+ *     id                    entry      n of a shared field list, or 0 and a field list with its size;
+ *                                      then the values, each except the last preceded by its size
  *
  * Row 0 is the *head*. It counts the entries that are gone, so an append does not change it. Values from
  * files are not validated, so these functions accept any bytes, and cope with missing rows.
@@ -63,8 +67,8 @@ static inline bool bzd_pending_is_idle(const struct bzd_stream_pending *pending,
 }
 
 /**
- * Copies a caller's structure, which begins with its size and may be NULL, over a zeroed one. Returns false
- * if the size is unknown.
+ * Copies the caller's structure `given`, whose first member is its size, into the zeroed structure `ours`.
+ * `given` may be NULL. Returns false if its size is not supported.
  */
 static inline bool bzd_stream_take_struct(const void *given, void *ours, size_t size) {
     if (given != NULL && !bzd_struct_size_is_known(*(const size_t *)given, size))
@@ -108,7 +112,7 @@ int64_t bzd_group_lag(const struct bzd_stream_group *group, const blitzdb_stream
 struct bzd_rows {
     const struct bzd_tree *tree;
     struct bzd_ranks ranks; /**< the rows that are yet to come */
-    /** The bytes that all their names have before an id, or before the name that a user gave. */
+    /** The size of the prefix that the names of all these rows share. An id or a user's name follows it. */
     size_t prefix_size;
     bool is_backwards, has_begun;
     struct bzd_place place;
@@ -123,7 +127,10 @@ void bzd_rows_of_entries(struct bzd_rows *rows, const struct bzd_value *stream, 
 void bzd_rows_of_pending(struct bzd_rows *rows, const struct bzd_value *stream, uint64_t group,
                          const struct bzd_stream_consumer *consumer, blitzdb_stream_id min,
                          blitzdb_stream_id max);
-/** Iterates over the row with a name or, if the name's `rest` is NULL, over all rows with that prefix. */
+/**
+ * Iterates over the one row that has `name`. If `name.rest.data` is NULL, it iterates instead over all rows
+ * whose names begin with `name`.
+ */
 void bzd_rows_of_name(struct bzd_rows *rows, const struct bzd_tree *tree, struct bzd_row_name name);
 void bzd_rows_of_groups(struct bzd_rows *rows, const struct bzd_value *stream);
 /** Iterates over the consumers of a group. `section` is BZD_ROW_CONSUMER or BZD_ROW_CONSUMER_NAME. */
@@ -151,7 +158,7 @@ static inline struct bzd_slice bzd_row_value(const blitzdb_element *row) {
     return bzd_slice_of(row->value, row->value_size);
 }
 
-/** A decoded entry. It has no list of fields if the entry was removed. */
+/** A decoded stream entry. `list` holds its field names, and is empty if the entry was removed. */
 struct bzd_stream_entry {
     blitzdb_stream_id id;
     uint64_t list_number;

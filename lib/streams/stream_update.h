@@ -52,8 +52,8 @@ struct bzd_stream_call {
 enum bzd_next_edit {
     BZD_THEN_ANYTHING,
     /**
-     * A PUT follows that keeps the rank of this row, so the edit may piggyback on it (editing.h). Nothing is
-     * read before that.
+     * A PUT follows that does not change the rank of this row, so this edit may be queued and applied
+     * together with that PUT ("piggybacked" in editing.h). The write reads no row in between.
      */
     BZD_THEN_A_PUT,
     BZD_THEN_NOTHING,
@@ -100,8 +100,8 @@ void bzd_stream_update_put_consumer(struct bzd_stream_update *update,
 void bzd_stream_update_put_pending(struct bzd_stream_update *update,
                                    const struct bzd_stream_pending *pending);
 /**
- * Finds the call's consumer, or assigns a number to a new consumer. bzd_stream_update_put_consumer() must
- * follow.
+ * Returns the call's consumer. If the consumer is new, this assigns it a number, and the caller must then
+ * write its row with bzd_stream_update_put_consumer().
  */
 struct bzd_stream_consumer bzd_stream_update_find_or_add_consumer(struct bzd_stream_update *update);
 
