@@ -27,7 +27,10 @@ static inline uint64_t bzd_lookup_table_mix(uint64_t number) {
     return number ^ number >> 32;
 }
 
-/** Returns the next slot from `*at` on that has this hash or is free. The caller starts `*at` at the hash. */
+/**
+ * Probes from position `*at`, and returns the next slot that has this hash or is free. The caller sets `*at`
+ * to the hash before the first call, and each call advances it.
+ */
 static inline struct bzd_lookup_slot *bzd_lookup_table_next(const struct bzd_lookup_table *table,
                                                             uint64_t hash, uint64_t *at) {
     for (;;) {
@@ -43,7 +46,11 @@ static inline struct bzd_lookup_slot *bzd_lookup_table_next(const struct bzd_loo
  */
 bool bzd_lookup_table_reserve(struct bzd_lookup_table *table, struct bzd_execution *execution, uint64_t keys);
 
-/** Adds `keys` to the table, and returns those that were not in it yet. */
+/**
+ * Adds keys of `batch` to the table. `keys` is a bit mask in which bit i selects key i of the batch. Returns
+ * the mask of the selected keys that were not in the table before. If the table cannot grow, the query fails
+ * and the result is 0.
+ */
 uint64_t bzd_lookup_table_add_keys(struct bzd_lookup_table *table, const struct bzd_key_batch *batch,
                                    uint64_t keys);
 
