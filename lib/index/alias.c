@@ -4,7 +4,10 @@
 #include "index/declaration.h"
 #include "write/section.h"
 
-/** An alias may be moved, and its former index dropped, between its resolution and its use. */
+/**
+ * Between resolving an alias and using its index, another thread may point the alias elsewhere and drop that
+ * index. The lookup is therefore tried this many times.
+ */
 enum { ATTEMPTS = 3 };
 
 bool bzd_index_alias_decode(const struct bzd_record *record, struct bzd_index_alias *alias_out) {
@@ -47,7 +50,7 @@ void bzd_attachments_unlock(const blitzdb *db) {
         bzd_rwlock_read_release(&db->core->store.shards->lock);
 }
 
-/** Copies the name of the index of an alias. */
+/** Returns an allocated copy of the name of the index that the alias `name` refers to, or NOT_FOUND. */
 static blitzdb_status resolve(const blitzdb *db, const char *name, char **index_out) {
     uint8_t key[BZD_INDEX_ALIAS_KEY_SIZE];
     struct bzd_index_alias alias;

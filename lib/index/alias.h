@@ -3,8 +3,8 @@
  * @brief The aliases of indexes.
  *
  * An alias is an attachment with the name that the declaration of an index of that name would have. Its value
- * is a zero byte, which is no version of a declaration, and then the alias and the name of its index, each
- * with a zero byte at its end.
+ * begins with a zero byte, which is not a valid version of a declaration. The alias and the name of its index
+ * follow, each with a zero byte at its end.
  */
 #ifndef BZD_INDEX_ALIAS_H
 #define BZD_INDEX_ALIAS_H
@@ -22,19 +22,24 @@ struct bzd_index_alias {
 /** Returns false if the ATTACH record is something other than an alias. */
 bool bzd_index_alias_decode(const struct bzd_record *record, struct bzd_index_alias *alias_out);
 
-/** Returns the name of the attachment of an alias, or no bytes if the alias is too long. The caller holds a
- * lock of any shard. */
+/**
+ * Builds the name of the attachment that stores an alias in `buffer`, and returns it. The result is empty if
+ * the alias is too long. The caller holds the lock of at least one shard.
+ */
 struct bzd_slice bzd_index_alias_key(const blitzdb *db, const char *alias,
                                      uint8_t buffer[BZD_INDEX_ALIAS_KEY_SIZE]);
 
-/** Locks the attachments for reading, unless the handle's section has done so. */
+/** Locks the attachments for reading, unless the handle's section already holds a shard lock. */
 void bzd_attachments_lock(const blitzdb *db);
 void bzd_attachments_unlock(const blitzdb *db);
 
-/** Works on the index of this name, or returns NOT_FOUND. */
+/** A callback that operates on the index called `name`. It returns NOT_FOUND if there is no such index. */
 typedef blitzdb_status (*bzd_index_alias_use_fn)(void *user, const blitzdb *db, const char *name);
 
-/** Calls `use` with a name, and calls it again with the name of the index if the name is an alias. */
+/**
+ * Calls `use` with `name`. If that returns NOT_FOUND and `name` is an alias, it calls `use` again with the
+ * name of the index that the alias refers to.
+ */
 blitzdb_status bzd_index_alias_follow(const blitzdb *db, const char *name, bzd_index_alias_use_fn use,
                                       void *user);
 

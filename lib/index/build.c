@@ -35,7 +35,10 @@ static void add_entry(void *user, bzd_ref ref) {
         bzd_index_apply_pending(index->all);
 }
 
-/** Adds some buckets of the next shard to the index. The caller has locked that shard. */
+/**
+ * Indexes the entries in the next few buckets of the shard that the build has reached. The caller has locked
+ * that shard.
+ */
 static blitzdb_status add_buckets(struct bzd_index *index, blitzdb_error *error) {
     const struct bzd_core *core = index->all->core;
     struct step step = {index, &core->store.shards[index->built_shards], bzd_now_ms(core), error, BLITZDB_OK};
@@ -139,7 +142,9 @@ static bool may_list(const struct bzd_index *index, const uint8_t *entry) {
            (index->filter == NULL || bzd_index_filter_test(index->filter, entry) != BLITZDB_CONDITION_FAILED);
 }
 
-/** Appends an entry to the list of each index that wants it. */
+/**
+ * Appends an entry to the `existing` list of each index that covers it and whose filter does not reject it.
+ */
 static void list_entry(void *user, bzd_ref ref) {
     const struct step *step = user;
     const uint8_t *entry = bzd_arena_at(step->shard->arena, ref);

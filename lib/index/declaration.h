@@ -39,7 +39,7 @@ static inline uint32_t bzd_declaration_component_size(const blitzdb_field *field
 
 /** Validates a declaration. Returns INVALID, and sets the reason, if it is wrong. */
 blitzdb_status bzd_declaration_check(const blitzdb_index *index, blitzdb_error *error);
-/** Copies a valid declaration; release the copy with bzd_free(). Can return NO_MEMORY. */
+/** Copies a valid declaration. The caller frees the copy with bzd_free(). It can return NO_MEMORY. */
 blitzdb_status bzd_declaration_copy(const blitzdb_env *env, const blitzdb_index *index, unsigned keyspace,
                                     struct bzd_declaration **declaration_out);
 /** Creates a declaration from an ATTACH record. Returns INVALID if this version cannot read the record as a

@@ -13,7 +13,10 @@ blitzdb_status bzd_field_set_path(struct bzd_field *field, const blitzdb_env *en
     if (field->is.kind == BLITZDB_FIELD_NUMBER)
         field->is.format = BLITZDB_NUMBER_FLOATING;
     const blitzdb_status status = bzd_json_field_create(&field->is, field->heap, env, &field->json, error);
-    /* An approximate index holds one vector for each key. */
+    /*
+     * An approximate index holds only one vector for each key, so a path that can match several values is
+     * searched exactly.
+     */
     if (status == BLITZDB_OK && !field->json->path.is_definite)
         field->is.flags &= ~(uint32_t)BLITZDB_FIELD_APPROXIMATE;
     return status;

@@ -22,8 +22,8 @@
 #define BZD_CODE_SIGN ((uint64_t)1 << 63)
 
 /**
- * An index has one tree for each field, one that lists the keys which no field's tree lists, and one for the
- * expiry times.
+ * An index has one tree for each field, one for the keys (the rest tree of index.h), and one for the expiry
+ * times.
  */
 enum { BZD_INDEX_TREES_MAX = BLITZDB_INDEX_FIELDS_MAX + 2 };
 
@@ -78,19 +78,24 @@ static inline bool bzd_code_is_whole_word(uint64_t code) {
     return (code & 1) == 0;
 }
 
-/** Returns the bit that represents the code of a long word in a 64-bit set. Many codes share a bit. */
+/** Maps the code of a long word (8 bytes or more) to one bit of a 64-bit mask. Many codes share a bit. */
 static inline uint64_t bzd_code_bit(uint64_t code) {
     return (uint64_t)1 << (code >> 1) % 64;
 }
 
-/** Returns the bytes of a field at the time `now_ms`; with 0, nothing counts as expired. `data` is NULL if
+/**
+ * Returns the bytes of a field at the time `now_ms`. If `now_ms` is 0, expiry is ignored. `data` is NULL if
  * the field is missing. Words in a struct end before the first zero byte, and a vector always has its
- * declared size. The bytes are not aligned. The field must not be one of a JSON document. */
+ * declared size. The bytes are not aligned. The field must not belong to a JSON index.
+ */
 struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms);
 /** Computes the code of a number from its bytes. Returns false if they are missing or are not a number. */
 bool bzd_field_number(const struct bzd_field *field, struct bzd_slice bytes, uint64_t *code_out);
-/** Computes the codes for the items of `bytes` that the mask `some` selects, and returns the mask of those
- * that are numbers. It reads up to 7 bytes before the text of a hash field, which are in the same page. */
+/**
+ * Computes the number code of each `bytes[i]` whose bit i is set in the mask `some`. Returns the mask of the
+ * items that are valid numbers. It may read up to 7 bytes before the text of a hash field, which is safe
+ * because those bytes belong to the same page.
+ */
 uint64_t bzd_field_numbers(const struct bzd_field *field, const struct bzd_slice bytes[], uint64_t some,
                            uint64_t codes_out[]);
 /** Decodes the longitude and latitude of a point. Returns false if they are missing or invalid. */
@@ -111,8 +116,10 @@ bool bzd_field_each_value(const struct bzd_field *field, const uint8_t *entry, i
 const void *bzd_field_vector(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms,
                              void *scratch);
 
-/** Returns true if an entry has a vector of another size, or a JSON value of another kind, than the field
- * takes. */
+/**
+ * Returns true if an entry's value does not suit the field: a vector has the wrong size, or a JSON value has
+ * the wrong type.
+ */
 static inline bool bzd_field_has_wrong_type(const struct bzd_field *field, const uint8_t *entry) {
     if (field->json != NULL)
         return bzd_json_field_has_wrong_type(field->json, entry);
@@ -126,7 +133,10 @@ static inline bool bzd_field_is_same(struct bzd_slice a, struct bzd_slice b) {
     return a.data != NULL && b.data != NULL ? bzd_slice_equal(a, b) : a.data == b.data;
 }
 
-/** Compares a field in two entries, which may be NULL. Outside JSON, any change both removes and adds. */
+/**
+ * Compares a field's values in two entries, either of which may be NULL. For a field that is not in a JSON
+ * document, any difference sets both `removes` and `adds` in the result.
+ */
 struct bzd_json_difference bzd_field_compare(const struct bzd_field *field, const uint8_t *before,
                                              const uint8_t *after);
 
@@ -152,10 +162,15 @@ struct bzd_codes {
 /** Advances to the next code. Returns false at the end. */
 bool bzd_field_next(const struct bzd_field *field, struct bzd_codes *codes);
 
-/** Returns the word that gives an entry this code in a field of words. `data` is NULL if several different
- * words have the code, or if the field is too long to search. */
+/**
+ * Returns the word in an entry's field whose code is `code`. The result's `data` is NULL if several different
+ * words of the field have that code, or if the field is too long to search.
+ */
 struct bzd_slice bzd_field_word(const struct bzd_field *field, const uint8_t *entry, uint64_t code);
-/** Returns true if bzd_field_word() of the pair equals `word`. Returns false if either has no `data`. */
+/**
+ * Returns true if `word` equals the word that bzd_field_word() finds for the pair's entry and code. Returns
+ * false if either word has a NULL `data`.
+ */
 bool bzd_field_has_word(const struct bzd_field *field, struct bzd_pair pair, struct bzd_slice word);
 
 #endif

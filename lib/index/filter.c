@@ -36,8 +36,9 @@ static blitzdb_status init_property(struct bzd_field *field, const char *name, c
 }
 
 /**
- * Returns how often an evaluation can pass over the longest property. A filter runs under the lock of the
- * indexes and must give every key an answer, so its cost is limited here instead of while it runs.
+ * Estimates the cost of a filter, as the number of passes that one evaluation can make over the longest
+ * property. A filter runs under the index lock and must produce a result for every key, so it cannot be
+ * aborted while it runs. Its cost is therefore limited when it is compiled.
  */
 static uint32_t cost_of(const struct bzd_expression *expression) {
 #define BIT(name) ((uint64_t)1 << BZD_OP_##name)
@@ -99,7 +100,7 @@ __attribute__((cold)) void bzd_index_filter_destroy(struct bzd_index_filter *fil
 struct filter_run {
     struct bzd_scratch scratch;
     const blitzdb_env *env;
-    void **blocks; /**< the allocated scratch memory, as a list that the first word of each block links */
+    void **blocks; /**< the allocated scratch blocks; the first word of each points to the next */
     const struct bzd_field *field;
     blitzdb_datum *value;
 };

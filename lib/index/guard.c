@@ -18,8 +18,8 @@ static bool covers(const struct bzd_guard *guard, unsigned keyspace, struct bzd_
 }
 
 /**
- * Decides whether the new entry takes the address of the old entry. If it does, unchanged fields keep their
- * pairs.
+ * Decides whether the new entry should swap contents with the old entry, and so take over its address. Pairs
+ * point to that address, so the pairs of unchanged fields then need no update.
  */
 static enum bzd_disposal fate_of(const uint8_t *before, const uint8_t *after) {
     if (before == NULL || after == NULL)
@@ -37,7 +37,10 @@ static void exchange(uint8_t *before, uint8_t *after) {
     memcpy(after, room, size);
 }
 
-/** Reports a change without taking the index lock exclusively. Returns false if that is not possible. */
+/**
+ * Updates the indexes for a changed entry while holding the index lock only in shared mode. Returns false,
+ * and changes nothing, if the update needs the exclusive lock.
+ */
 static bool change_in_parallel(const struct bzd_index_prefix *first, const struct bzd_shard *shard,
                                uint8_t *before, uint8_t *after, bool exchanges) {
     struct bzd_parallel_write write; /* It is not zeroed, because it is large. */
@@ -84,14 +87,14 @@ static enum bzd_disposal change(struct bzd_guard *guard, struct bzd_shard *shard
         if ((was != NULL || is != NULL) && index->state != BZD_INDEX_DROPPED)
             bzd_index_update(index, was, is, disposal == BZD_DISPOSAL_EXCHANGED ? before : after);
     }
-    bzd_index_apply_pending(all); /* This comes first, because it reads the new words from `after`. */
+    bzd_index_apply_pending(all); /* This precedes the swap, because it reads the new words from `after`. */
     if (disposal == BZD_DISPOSAL_EXCHANGED)
         exchange(before, after);
     bzd_index_unlock(all);
     return disposal;
 }
 
-/** Returns the indexed fields of a struct that overlap the bytes from `begin` up to `end`, a bit each. */
+/** Returns a bit mask of the indexed fields of a struct that overlap the byte range [`begin`, `end`). */
 static uint64_t fields_within(const struct bzd_index *index, size_t begin, size_t end) {
     uint64_t fields = 0;
     for (unsigned i = 0; i < index->field_count; i++) {
@@ -125,8 +128,9 @@ static void update_range(struct bzd_indexes *all, const uint8_t *entry, size_t b
 }
 
 /**
- * Patches a struct in place if that is safe, or if `must` is set. Returns true if it has done so. No view
- * opens before the writer has released the shard, so no view sees a patch that is reverted later.
+ * Patches a struct in place and updates its indexes. Unless `must` is set, it does so only if no open view
+ * contains the entry and no unique field is affected. Returns true if it has applied the patch. No view can
+ * open until the writer has unlocked the shard, so no view sees a patch that is rolled back later.
  */
 static bool rewrite(struct bzd_guard *guard, struct bzd_shard *shard, const uint8_t *entry,
                     const struct bzd_patch *patch, size_t size, bool must) {
@@ -177,8 +181,10 @@ static bool changes_unique(const struct bzd_guard *guard, const struct bzd_txn *
     return false;
 }
 
-/** Checks the unique constraints of a transaction. A section keeps the mutex until it ends, because a value
- * that it has removed may be reused only after the removal is logged. */
+/**
+ * Checks the unique constraints of a transaction. A section holds `unique_mutex` until the section ends,
+ * because another writer may reuse a value that the section has removed only after the removal is logged.
+ */
 static blitzdb_status admit(struct bzd_guard *guard, struct bzd_txn *txn) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
     struct bzd_section *section = txn->db->section;
@@ -188,7 +194,8 @@ static blitzdb_status admit(struct bzd_guard *guard, struct bzd_txn *txn) {
     if (section != NULL && section->whole) {
         bzd_guard_build_unique(all, true);
     } else if (section != NULL && section->optimistic != NULL) {
-        return BLITZDB_INVALID; /* Adding the key would have made the section lock all keys. */
+        /* If the key had been added to the section, the section would hold all locks. */
+        return BLITZDB_INVALID;
     } else if (*held == NULL) {
         bzd_mutex_acquire(&all->unique_mutex);
         *held = guard;
@@ -222,7 +229,8 @@ __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
             *link = index->next;
             bzd_prefix_table_remove(index);
             bzd_index_destroy(index);
-            core->store.dictionaries.has_leftover = true; /* Its values may be compressed now. */
+            /* The values that it covered may now be compressed. */
+            core->store.dictionaries.has_leftover = true;
         } else {
             is_guarded[index->declaration->keyspace] = true;
             has_structs[index->declaration->keyspace] |=

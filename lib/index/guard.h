@@ -10,8 +10,10 @@
 
 /** Installs the hook functions in the guard of the indexes. */
 void bzd_guard_init(struct bzd_indexes *all);
-/** Frees the dropped indexes that have no users, and routes the writes that concern the other indexes through
- * the hooks. The caller has locked every shard for writing. */
+/**
+ * Frees the dropped indexes that have no users, and makes writes to the keys of the remaining indexes call
+ * the hooks. The caller has locked every shard for writing.
+ */
 void bzd_guard_update(struct bzd_indexes *all);
 /** Finishes building the indexes that have unique fields, as far as memory allows. The caller holds all shard
  * locks or none. */

@@ -75,8 +75,10 @@ bool bzd_pair_change_adds_long_word(const struct bzd_pair_change *change) {
            !bzd_code_is_whole_word(change->path.pair.code);
 }
 
-/** Returns the entry whose word is compared with the word of a change. That is the change's own entry if no
- * other has the code. */
+/**
+ * Returns another entry that has the code that a change adds, so that their words can be compared. If there
+ * is none, it returns the change's own entry.
+ */
 static const uint8_t *find_same_code(const struct bzd_pair_change *change) {
     const struct bzd_field *field = &change->index->fields[change->tree];
     const uint8_t *same_code = bzd_pairs_find_code(change->index->trees[change->tree], &change->path);
@@ -151,7 +153,10 @@ void bzd_index_add(struct bzd_index *index, unsigned tree, struct bzd_pair pair)
     make_change(&change);
 }
 
-/** Adds a change to a plan, or to the pending changes, which are applied when they are full. */
+/**
+ * Appends a change to `changes`, which is either a plan for a parallel write or the pending list. The pending
+ * list is applied when it is full.
+ */
 static void change_pair(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned tree,
                         struct bzd_pair pair, const uint8_t *source) {
     struct bzd_indexes *all = index->all;
@@ -173,7 +178,10 @@ static void change_pair(struct bzd_index *index, struct bzd_pair_changes *change
         bzd_index_apply_pending(all);
 }
 
-/** Counts a malformed value. That needs the exclusive lock, so a plan becomes incomplete instead. */
+/**
+ * Counts a malformed value. Counting needs the exclusive lock, so for a parallel write this only marks the
+ * plan as incomplete.
+ */
 static void count_failure(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field) {
     if (changes == &index->all->pending)
         index->failures[field]++;
@@ -181,7 +189,10 @@ static void count_failure(struct bzd_index *index, struct bzd_pair_changes *chan
         changes->is_incomplete = true;
 }
 
-/** Notes that a value is not exactly one word. The first time, that needs the exclusive lock too. */
+/**
+ * Records in `list_fields` that a field has had a value other than exactly one word. Setting the bit needs
+ * the exclusive lock, so for a parallel write this only marks the plan as incomplete.
+ */
 static void note_list(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field) {
     if ((index->list_fields >> field & 1) != 0)
         return;
@@ -228,8 +239,10 @@ static bool change_value(void *user, struct bzd_slice bytes) {
     return !change->changes->is_incomplete;
 }
 
-/** Values that are only added leave the other pairs alone. After a removal all values are added again,
- * because one of them may have had the same pair. */
+/**
+ * Updates the pairs of a JSON field. If values were only added, the existing pairs stay. If any value was
+ * removed, all remaining values are added again, because one of them may share its pair with a removed value.
+ */
 static void update_json_field(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned number,
                               const uint8_t *before, const uint8_t *after, const uint8_t *address) {
     const struct bzd_field *field = &index->fields[number];
@@ -369,8 +382,10 @@ static const uint8_t *filtered(struct bzd_index *index, const uint8_t *entry) {
     return status == BLITZDB_OK ? entry : NULL;
 }
 
-/** Replaces the entries that a partial index leaves out by NULL. An update also happens when an entry is
- * only moved, so a key that is left out stays out as long as its value is the same. */
+/**
+ * Sets `*before` and `*after` to NULL if a partial index does not contain them. This is also called when an
+ * entry merely moves in memory, so a key that was left out stays out while its value is unchanged.
+ */
 static void select_members(struct bzd_index *index, const uint8_t **before, const uint8_t **after) {
     if (!bzd_index_is_built(index)) {
         *before = filtered(index, *before);
@@ -416,8 +431,10 @@ static uint64_t free_pairs(struct bzd_store *store, uint64_t root) {
     return (uintptr_t)bzd_pairs_free_piece((struct bzd_pairs *)(uintptr_t)root, store->env);
 }
 
-/** Queues a large tree to be freed later, so that no writer waits for it. Returns false if the tree must be
- * released now. */
+/**
+ * Queues a large tree to be freed later, so that no writer waits for that. Returns false if the tree was not
+ * queued, and the caller must then call bzd_pairs_release().
+ */
 static bool detach_pairs(const struct bzd_index *index, struct bzd_pairs *tree) {
     enum { PAIRS_MIN = 4096 };
     const uint64_t count = bzd_pairs_count(tree);

@@ -44,8 +44,9 @@ struct bzd_index {
     unsigned field_count;    /**< also the number of the rest tree; the deadline tree is the next one */
     unsigned key_list_field; /**< the key list field, or `field_count` if there is none */
     bool is_partial;         /**< a filter or SKIP_EXISTING may leave out entries that the index covers */
-    bool has_only_pairs;     /**< it is not partial, and has no unique, text or approximate vector field */
-    uint64_t unique;         /**< one bit for each unique field */
+    /** the index is not partial, and has no unique, text or approximate vector field */
+    bool has_only_pairs;
+    uint64_t unique; /**< one bit for each unique field */
     /* Changing these members needs the index lock and all shard locks. */
     struct bzd_index *next;
     enum bzd_index_state state;
@@ -53,12 +54,13 @@ struct bzd_index {
     uint32_t users; /**< the callers that keep a pointer to the index while they hold no lock */
     uint32_t views; /**< how many of the users are views */
     uint32_t built_shards;
-    uint64_t cursor;  /**< the position of the build in the next shard */
-    uint64_t changes; /**< pairs changed under the exclusive lock; it paces builds */
-    bool has_failed;  /**< an allocation has failed since a builder last checked */
+    uint64_t cursor; /**< the position of the build in the next shard */
+    /** the number of pairs changed under the exclusive lock; it limits the size of a build step */
+    uint64_t changes;
+    bool has_failed; /**< an allocation has failed since a builder last checked */
     /**
-     * For each tree, the set of codes that different words may share, as bits of bzd_code_bit(). Only
-     * emptying the trees clears the bits.
+     * For each tree, a mask of the *mixed* codes, which different words may share. bzd_code_bit() maps a code
+     * to its bit. The bits are cleared only when the trees are emptied.
      */
     uint64_t mixed[BZD_INDEX_TREES_MAX];
     /** A bit for each WORD field that has had a value other than exactly one word, such as a list of tags. A
@@ -79,7 +81,8 @@ struct bzd_index {
 struct bzd_pair_change {
     struct bzd_index *index;
     struct bzd_pair_path path;
-    const uint8_t *source; /**< where the bytes of the pair's entry are now; NULL removes the pair */
+    /** the current address of the entry's bytes if the pair is added, or NULL if it is removed */
+    const uint8_t *source;
     unsigned tree;
 };
 
@@ -100,9 +103,12 @@ struct bzd_pair_changes {
     struct bzd_pair_change at[BZD_PAIR_CHANGES_MAX];
 };
 
-/** Returns true if the word that a change adds has to be compared with another word of the same code. */
+/**
+ * Returns true if a change adds a word that is too long to be identified by its code. Such a word has to be
+ * compared with any other word that has the same code.
+ */
 bool bzd_pair_change_adds_long_word(const struct bzd_pair_change *change);
-/** Returns true if the word that a change adds equals the word of the same code in an entry. */
+/** Returns true if the word that a change adds equals the word that has the same code in `entry`. */
 bool bzd_pair_change_has_word_of(const struct bzd_pair_change *change, const uint8_t *entry);
 
 /** All indexes of a database. The structure is created with the first index, and lives until the database is
@@ -135,7 +141,10 @@ static inline struct bzd_indexes *bzd_indexes_of(const struct bzd_core *core) {
 /* Takes the index lock, for work that does not change the data. */
 void bzd_index_lock(struct bzd_indexes *all);
 void bzd_index_unlock(struct bzd_indexes *all);
-/** Takes the index lock for a handle. Outside a section, it waits until no change is half done. */
+/**
+ * Takes the index lock on behalf of a handle. If the handle is not in a section, this also waits until no
+ * write is only partly reflected in the indexes.
+ */
 void bzd_index_lock_for(struct bzd_indexes *all, const blitzdb *db);
 
 /** Returns the first declared index, from `index` on, in the handle's keyspace. If `name` is not NULL, the
@@ -157,7 +166,10 @@ static inline bool bzd_index_is_built(const struct bzd_index *index) {
     return index->built_shards == index->all->core->store.shard_count;
 }
 
-/** Returns true if `rest` has the entry. `rest` is the rest tree of the index or of one of its views. */
+/**
+ * Returns true if the tree `rest` contains the entry. It is the rest tree of the index or of one of its
+ * views.
+ */
 static inline bool bzd_index_lists(const struct bzd_index *index, const struct bzd_pairs *rest,
                                    const uint8_t *entry) {
     uint32_t number;
@@ -170,8 +182,10 @@ static inline bool bzd_index_lists(const struct bzd_index *index, const struct b
  * a tree is read or the lock is released. */
 void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                       const uint8_t *address);
-/** Lists the changes that bzd_index_update() would make to an index that has only pairs. It needs no lock and
- * changes nothing, unless `changes` is the pending list of all indexes, which only bzd_index_update() passes.
+/**
+ * Lists in `changes` what bzd_index_update() would change in an index with `has_only_pairs`. This needs no
+ * lock and does not modify the index. The exception is bzd_index_update() itself, which passes
+ * bzd_indexes::pending as `changes` in order to make the changes.
  */
 void bzd_index_plan_update(struct bzd_index *index, struct bzd_pair_changes *changes, const uint8_t *before,
                            const uint8_t *after, const uint8_t *address);
@@ -183,7 +197,10 @@ void bzd_index_add(struct bzd_index *index, unsigned tree, struct bzd_pair pair)
 void bzd_index_fail(struct bzd_index *index);
 /** Frees an index whose trees are empty, and its declaration. */
 void bzd_index_destroy(struct bzd_index *index);
-/** Empties the trees. If `is_built` is set, bzd_core_free_detached() may have work to do afterwards. */
+/**
+ * Empties the trees. If `is_built` is set, the empty index counts as complete, and large trees may be left
+ * for bzd_core_free_detached() to free. Otherwise the index will be rebuilt.
+ */
 void bzd_index_clear(struct bzd_index *index, bool is_built);
 
 #endif

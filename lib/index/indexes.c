@@ -41,7 +41,7 @@ static void init_field(struct bzd_index *index, unsigned number) {
     index->has_only_pairs &= index->unique == 0 && !field->is_inverted && !bzd_field_is_approximate(field);
 }
 
-/** Compiles the texts of a declaration. */
+/** Compiles the JSON paths and the filter of an index's declaration. */
 static blitzdb_status compile(struct bzd_index *index, blitzdb_error *error) {
     const blitzdb_index *declared = &index->declaration->index;
     const bool has_paths = declared->type == BLITZDB_TYPE_JSON;
@@ -54,8 +54,11 @@ static blitzdb_status compile(struct bzd_index *index, blitzdb_error *error) {
     return status;
 }
 
-/** Chooses the key list field. Entries are read fastest in the order of their addresses, which is the order
- * of the rest tree. So an index has a key list field only if the rest tree would double its size. */
+/**
+ * Chooses the field whose tree also serves as the list of keys (index.h), or returns `field_count` for none.
+ * A separate rest tree is faster to scan, because it lists the entries in address order. It is omitted only
+ * in an index with a single sorted field, whose size it would double.
+ */
 static unsigned choose_key_list_field(const struct bzd_index *index) {
     unsigned key_list_field = index->field_count, sorted = 0;
     for (unsigned i = 0; i < index->field_count; i++) {

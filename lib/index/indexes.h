@@ -19,9 +19,9 @@ blitzdb_status bzd_indexes_check_language(const struct bzd_core *core, const cha
 
 /**
  * Adds an index that is hidden from queries until it is declared. The index takes ownership of the
- * declaration, which is freed after a failure. It can return NO_MEMORY, or INVALID or UNSUPPORTED with the
- * reason why a path or the filter does not compile. `db` is passed to bzd_index_decompress(), which may
- * release the locks for a while, and may return MEMORY_LIMIT.
+ * declaration, which is freed after a failure. It can return NO_MEMORY. If a path or the filter does not
+ * compile, it returns INVALID or UNSUPPORTED with the reason in `error`. `db` is passed to
+ * bzd_index_decompress(), which may temporarily unlock the shards, and may return MEMORY_LIMIT.
  */
 blitzdb_status bzd_indexes_add(struct bzd_core *core, const blitzdb *db, struct bzd_declaration *declaration,
                                struct bzd_index **index_out, blitzdb_error *error);

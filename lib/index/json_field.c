@@ -68,10 +68,10 @@ void bzd_json_field_destroy(struct bzd_json_field *field) {
 /** A walk over the values of a field. */
 struct value_walk {
     struct bzd_json_field *field;
-    /** It returns CANCELED to stop. */
+    /** The callback for each value. It returns CANCELED to stop the walk. */
     blitzdb_status (*visit)(struct value_walk *walk, const struct bzd_json_node *value);
     size_t count;                            /**< the number of values before the current one */
-    const struct bzd_json_difference *known; /**< what is left out, or NULL */
+    const struct bzd_json_difference *known; /**< the unchanged values to skip, or NULL */
     struct bzd_buffer *buffer;
     bzd_field_value_fn fn;
     void *user;
@@ -126,7 +126,11 @@ static blitzdb_status visit_match(void *user, const struct bzd_json_match *match
     return status;
 }
 
-/** Visits the values of the elements between the common ends of the array that the field's scope matches. */
+/**
+ * Visits only the values in the changed part of an array. The array is the one that the leading steps of the
+ * field's path (`scope`) select. `walk->known->ends` says how many elements at its start and at its end are
+ * equal in the old and the new document, and those elements are skipped.
+ */
 static blitzdb_status walk_changed_elements(struct value_walk *walk,
                                             const struct bzd_json_document *document) {
     struct bzd_json_field *field = walk->field;
@@ -274,9 +278,10 @@ bool bzd_json_field_vector(struct bzd_json_field *field, const uint8_t *entry, v
 }
 
 /**
- * Returns true if the scope of the field matches the same in both documents. Otherwise it may set the common
- * ends of `difference`. Only names, indexes, slices and wildcards may follow the scope. A filter can read the
- * root, and a descent or a union can exceed a work limit that depends on the whole document.
+ * Returns true if the field's `scope` selects equal JSON in both documents, so that the field is unchanged.
+ * Otherwise it may store in `difference` how many elements at each end of an array are unchanged. The
+ * shortcut is valid only if names, indexes, slices and wildcards alone follow the scope. A filter can read
+ * the root, and a recursive descent or a union can exceed a work limit that depends on the whole document.
  */
 static bool has_same_scope(const struct bzd_json_field *field, const struct bzd_json_document documents[2],
                            struct bzd_json_difference *difference) {
@@ -292,10 +297,13 @@ static bool has_same_scope(const struct bzd_json_field *field, const struct bzd_
         return had == has;
     if (bzd_json_is_unchanged(&documents[0].root, &nodes[0], &nodes[1], field->env, &ends))
         return true;
-    /* A slice depends on the positions of the elements, which a change between the ends may shift. */
+    /*
+     * Unchanged elements cannot be skipped for a slice, because a change in the middle of the array may shift
+     * their positions.
+     */
     if (field->path.is_definite || terms[field->scope.term_count].kind == BZD_JSON_TERM_WILDCARD)
         difference->ends = ends;
-    /* Before several further steps, it is cheaper to compare only the values that those steps find. */
+    /* If the path has more steps, it is cheaper to compare only the values that those steps find. */
     return !has_common_ends(difference) && field->rest.term_count == 0 &&
            bzd_json_equal(&nodes[0], &nodes[1]);
 }

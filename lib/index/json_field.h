@@ -20,14 +20,17 @@
 struct bzd_json_field {
     struct bzd_json_path path;
     /* These two parts of `path` borrow its terms. */
-    struct bzd_json_path scope; /**< the single names and indexes with which it begins */
+    struct bzd_json_path scope; /**< the leading steps that each select one name or array index */
     struct bzd_json_path rest;  /**< the steps after the step that follows `scope` */
     const blitzdb_field *declared;
     struct bzd_heap *heap;
     const blitzdb_env *env;
-    bool takes_any_kind; /**< the index does not declare the field, and its value is its first match */
-    /** Some document has had several values. It is set before a view can contain that document, and is never
-     * cleared, so a query may see it change but can rely on either answer. */
+    bool takes_any_kind; /**< only a filter uses this field; its value is the path's first match */
+    /**
+     * Is set once any document has had several values in this field. It is set before a view can contain that
+     * document, and is never cleared. A query may therefore see it change, but both values are correct for
+     * the query's view.
+     */
     _Atomic bool has_several;
 };
 
@@ -42,12 +45,14 @@ struct bzd_json_document {
 
 /** How the values of a field differ between two documents. */
 struct bzd_json_difference {
-    /** If the field's `scope` matches an array, the values of these elements are the same, and are left out.
+    /**
+     * If the field's `scope` matches an array, this counts the elements at its start and at its end that are
+     * equal in both documents. Their values are skipped.
      */
     struct bzd_json_common_ends ends;
-    size_t common; /**< the number of other values at the start that are known to be the same */
-    bool removes;  /**< the old document may have values after those */
-    bool adds;     /**< the new document may have values after those */
+    size_t common; /**< the number of leading values, apart from `ends`, that are equal in both documents */
+    bool removes;  /**< the old document may have more values after the common ones */
+    bool adds;     /**< the new document may have more values after the common ones */
 };
 
 void bzd_json_document_init(struct bzd_json_document *document, struct bzd_heap *heap, const uint8_t *entry);
@@ -59,21 +64,26 @@ blitzdb_status bzd_json_field_create(const blitzdb_field *declared, struct bzd_h
 void bzd_json_field_destroy(struct bzd_json_field *field);
 
 /**
- * Passes the values to `fn`, except those that `difference`, which may be NULL, knows to be the same. It can
- * return NO_MEMORY, CANCELED if `fn` stops it, or TOO_LARGE if the path reaches its work limit before the
- * last value.
+ * Passes the field's values to `fn`. If `difference` is not NULL, the values that it reports as unchanged are
+ * skipped. It can return NO_MEMORY, CANCELED if `fn` stops it, or TOO_LARGE if the path reaches its work
+ * limit before the last value.
  */
 blitzdb_status bzd_json_field_each_value(struct bzd_json_field *field, const uint8_t *entry,
                                          const struct bzd_json_difference *difference, bzd_field_value_fn fn,
                                          void *user);
-/** Works like bzd_json_field_each_value() for all values. A string that is stored in pieces is joined in
- * `scratch`, and every other string is valid as long as the entry. It returns false if memory has run out, or
- * if `scratch` is NULL and there is such a string. */
+/**
+ * Passes all of the field's values to `fn`. A string that is stored in pieces is joined in `scratch`, and
+ * every other string stays valid as long as the entry does. Returns false if memory runs out, or if a string
+ * has to be joined and `scratch` is NULL.
+ */
 bool bzd_json_field_read(struct bzd_json_field *field, const uint8_t *entry, struct bzd_buffer *scratch,
                          bzd_field_value_fn fn, void *user);
 
-/** Converts each vector of a document into `scratch`, and passes it to `fn`. A vector is a match that is an
- * array of the declared number of numbers, or else all matches together. Returns false if memory runs out. */
+/**
+ * Converts each vector of a document into `scratch`, and passes it to `fn`. A vector is a match of the path
+ * that is an array of numbers with the declared dimension. If the path matches exactly that many single
+ * numbers instead, they form one vector. Returns false if memory runs out.
+ */
 bool bzd_json_field_each_vector(struct bzd_json_field *field, const uint8_t *entry, void *scratch,
                                 bzd_field_value_fn fn, void *user);
 /** Converts the first vector of a document into `vector_out`, which may be NULL. Returns false if it has
@@ -84,8 +94,9 @@ bool bzd_json_field_vector(struct bzd_json_field *field, const uint8_t *entry, v
 bool bzd_json_field_is_suitable(const struct bzd_json_field *field, const struct bzd_json_node *node);
 
 /**
- * Returns true if the first value of a definite path is neither null nor of a suitable kind. Other paths and
- * values are not checked, because that would make each write read all of them.
+ * Returns true if the field's path is definite (has at most one match), and its first value is neither null
+ * nor of a suitable type. Other paths and later values are not checked, because each write would then have to
+ * read all values.
  */
 bool bzd_json_field_has_wrong_type(const struct bzd_json_field *field, const uint8_t *entry);
 

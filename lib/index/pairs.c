@@ -9,7 +9,10 @@
 enum {
     WIDTH = 63,
     WIDTH_MIN = 26,
-    /* A sibling with this much room avoids a split, which keeps nodes more than four fifths full. */
+    /*
+     * A full node moves pairs to a sibling that has this many free slots, instead of splitting. That keeps
+     * nodes more than four fifths full.
+     */
     ROOM_MIN = 6,
 };
 

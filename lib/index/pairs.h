@@ -53,12 +53,16 @@ struct bzd_pair_path {
     uint8_t slots[BZD_PAIRS_DEPTH_MAX];
 };
 
-/** Descends one level from the path's node, which starts at the root, and prefetches the next node. Returns
- * NULL until it reaches a leaf, and then the pair next to which the search ends. */
+/**
+ * Descends one level from `path->node`, which the caller first sets to the root, and prefetches the child.
+ * Returns NULL at an inner node. At a leaf, it returns the pair at or next to the searched position.
+ */
 const struct bzd_pair *bzd_pairs_prefetch(struct bzd_pair_path *path);
 
-/** Returns the entry of the pair if the tree has it, otherwise that of any pair with the same code, or
- * NULL. */
+/**
+ * Looks up `path->pair`, and returns its entry if the tree has that pair. Otherwise it returns the entry of
+ * any pair with the same code, or NULL if there is none.
+ */
 const uint8_t *bzd_pairs_find_code(const struct bzd_pairs *root, const struct bzd_pair_path *path);
 
 static inline bool bzd_pairs_has(const struct bzd_pairs *root, struct bzd_pair pair) {
@@ -72,8 +76,8 @@ struct bzd_pair_memory {
 };
 
 /**
- * Adds or removes a pair, unless the tree is already in that state. If memory runs out, it returns false, and
- * the set of pairs is unchanged.
+ * Adds or removes a pair. Adding an existing pair or removing a missing pair does nothing. If memory runs
+ * out, it returns false, and the set of pairs is unchanged.
  */
 bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory,
                       const struct bzd_pair_path *path, bool adds);
@@ -92,8 +96,10 @@ void bzd_pairs_change_in_leaf(struct bzd_pairs *root, const struct bzd_pair_path
 /** Adds an owner to a tree, and returns its root. */
 struct bzd_pairs *bzd_pairs_retain(struct bzd_pairs *root);
 void bzd_pairs_release(struct bzd_pairs *root, const blitzdb_env *env);
-/** Frees the last few leaves of a tree whose nodes have no other owner. Returns the root, or NULL if nothing
- * is left. The remainder is good only for being freed. */
+/**
+ * Frees the last few leaves of a tree whose nodes have no other owner. Returns the root, or NULL if nothing
+ * is left. The remaining tree is not valid, and may only be freed.
+ */
 struct bzd_pairs *bzd_pairs_free_piece(struct bzd_pairs *root, const blitzdb_env *env);
 
 #endif

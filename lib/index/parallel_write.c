@@ -4,7 +4,10 @@
 
 enum { LATCH_TRIES = 32 };
 
-/** Takes a latch, unless the write has it already. Returns false if another thread keeps it. */
+/**
+ * Takes a latch, unless the write has it already. Returns false if the latch stays busy for LATCH_TRIES
+ * tries.
+ */
 static bool take_latch(struct bzd_parallel_write *write, _Atomic bool *latch) {
     for (unsigned tries = 0; atomic_exchange_explicit(latch, true, memory_order_acquire); bzd_spin_pause()) {
         for (unsigned i = 0; i < write->latch_count; i++)
@@ -48,7 +51,10 @@ static bool latch_leaf(struct bzd_parallel_write *write, const struct bzd_pair_c
            bzd_pairs_leaf_allows(&change->path, additions, count - additions);
 }
 
-/** Returns true if the change is known not to make its code mixed (index.h). */
+/**
+ * Returns true if the change certainly does not have to mark its code as shared by different words (*mixed*
+ * in index.h).
+ */
 static bool keeps_code_unmixed(struct bzd_parallel_write *write, const struct bzd_pair_change *change) {
     const uint8_t *other;
     if (!bzd_pair_change_adds_long_word(change) ||
@@ -63,7 +69,10 @@ static bool keeps_code_unmixed(struct bzd_parallel_write *write, const struct bz
     return take_latch(write, latch_of_entry(write->all, other)) && bzd_pair_change_has_word_of(change, other);
 }
 
-/** Takes all latches and makes all checks. An open view shares nodes, which a change would have to copy. */
+/**
+ * Takes all latches and makes all checks. It fails while a view is open, because a view shares tree nodes,
+ * and a parallel write cannot copy them.
+ */
 static bool prepare_write(struct bzd_parallel_write *write, const uint8_t *overwritten) {
     struct bzd_pair_changes *changes = &write->changes;
     if (write->all->newest_view != NULL || !find_leaves(changes))

@@ -11,9 +11,9 @@
 #include "write/core.h"
 
 /**
- * Decompresses the values that a declaration covers. It may return NO_MEMORY. Every shard is locked before
- * and after the call. Unless `db` is NULL, its memory limit applies, and outside a section the locks are
- * released meanwhile.
+ * Decompresses the values that a declaration covers. The caller holds every shard lock. If `db` is not NULL,
+ * its memory limit applies, and the shards are temporarily unlocked unless `db` is in a section. It can
+ * return NO_MEMORY or MEMORY_LIMIT.
  */
 blitzdb_status bzd_index_decompress(struct bzd_core *core, const struct bzd_declaration *declaration,
                                     const blitzdb *db);

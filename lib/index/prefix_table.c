@@ -8,7 +8,7 @@ static size_t prefix_count(const struct bzd_indexes *all) {
     return all->by_prefix.size / sizeof(struct bzd_index_prefix);
 }
 
-/** Returns the number of bytes with which both strings begin. */
+/** Returns the length of the common prefix of two strings. */
 static size_t common_size(struct bzd_slice a, struct bzd_slice b) {
     size_t size = 0;
     while (size < a.size && size < b.size && ((const char *)a.data)[size] == ((const char *)b.data)[size])
@@ -16,7 +16,7 @@ static size_t common_size(struct bzd_slice a, struct bzd_slice b) {
     return size;
 }
 
-/** Returns the first position from `low` on whose prefix is above a key. */
+/** Returns the first position at or after `low` whose prefix sorts after `key`. */
 static size_t position_after(const struct bzd_indexes *all, struct bzd_slice key, size_t low) {
     for (size_t high = prefix_count(all); low < high;) {
         const size_t middle = (low + high) / 2;
@@ -28,7 +28,7 @@ static size_t position_after(const struct bzd_indexes *all, struct bzd_slice key
     return low;
 }
 
-/** An index without prefixes has the empty one. */
+/** Returns prefix number `i`. An index that declares no prefixes is treated as having the empty prefix. */
 static struct bzd_slice declared_prefix(const blitzdb_index *declared, size_t i) {
     return i < declared->prefix_count ? bzd_slice_of(declared->prefixes[i].data, declared->prefixes[i].size)
                                       : bzd_slice_of(NULL, 0);

@@ -27,7 +27,7 @@ void bzd_prefix_table_link(struct bzd_indexes *all);
 
 /** Returns the chain of the prefixes that a key begins with, or NULL. No index is in it twice. */
 const struct bzd_index_prefix *bzd_prefix_table_find(const struct bzd_indexes *all, struct bzd_slice key);
-/** Does the same for the key of an entry. */
+/** Works like bzd_prefix_table_find() for the key of an entry. */
 const struct bzd_index_prefix *bzd_prefix_table_find_entry(const struct bzd_indexes *all,
                                                            const uint8_t *entry);
 

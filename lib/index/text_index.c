@@ -35,8 +35,10 @@ size_t bzd_stemmer_link(const struct bzd_stemmer *stemmer, struct bzd_slice word
     return size + 2;
 }
 
-/** Adds the stem link of a word that may be new, or removes that of a word that is gone. A word that is its
- * own stem needs no link. */
+/**
+ * Adds the stem link of a word that may be new, or removes the link of a word that has no postings left. A
+ * word that is its own stem needs no link. Returns false if memory runs out.
+ */
 static bool change_link(struct bzd_text_index *text, struct bzd_slice word, bool adds) {
     struct bzd_posting_run run;
     uint8_t link[BZD_WORD_SIZE_MAX];
@@ -64,7 +66,9 @@ static bool change_posting(struct bzd_text_index *text, struct bzd_slice word, u
 /** The fields that differ between the versions of a document. */
 struct changed_fields {
     uint64_t numbers; /**< a bit for each field */
-    /** All of them are JSON fields that have kept their values and gained more, so only those are counted. */
+    /**
+     * All changed fields are JSON fields that have only gained values, so only the new values are counted.
+     */
     bool only_grow;
     struct bzd_json_difference differences[BLITZDB_INDEX_FIELDS_MAX]; /**< valid if `only_grow` is set */
 };
@@ -121,7 +125,7 @@ static unsigned field_of(uint64_t posting) {
     return (unsigned)(posting >> BZD_POSTING_FIELD_SHIFT) % BLITZDB_INDEX_FIELDS_MAX;
 }
 
-/** Returns the first posting that a document has for a word in another field than this one, or 0. */
+/** Returns a document's first posting for a word in any field other than `field`, or 0 if there is none. */
 static uint64_t find_other_posting(const struct bzd_text_index *text, struct bzd_slice word,
                                    uint32_t document, unsigned field) {
     struct bzd_posting_run run;
@@ -136,8 +140,11 @@ static uint64_t find_other_posting(const struct bzd_text_index *text, struct bzd
     return 0;
 }
 
-/** Replaces the posting of a term if it differs between the versions. Only the first field that has a word
- * lacks ::BZD_POSTING_REPEATS. If some fields were not counted, the tree tells which field that is. */
+/**
+ * Replaces the posting of a term if it differs between the old and the new document. If several fields
+ * contain the word, the postings of all but the first field have ::BZD_POSTING_REPEATS. Unless all fields
+ * were counted, the existing postings are searched to find that first field.
+ */
 static bool update_term(struct bzd_text_index *text, struct bzd_term_count *term, uint32_t document,
                         bool has_counted_all) {
     const struct bzd_slice word = bzd_term_counts_word(&text->counts, term);
@@ -151,13 +158,16 @@ static bool update_term(struct bzd_text_index *text, struct bzd_term_count *term
                    is = bzd_term_count_posting(term, document, 1);
     if (was != is && (!change_posting(text, word, is, true) || !change_posting(text, word, was, false)))
         return false;
-    /* A later field becomes the first one that has the word, or ceases to be that. */
+    /*
+     * If this field gains or loses the word, a later field stops or starts being the first that has it, so
+     * that field's REPEATS flag is flipped.
+     */
     return other == 0 || term->repeats[0] || (was != 0 && is != 0) ||
            (change_posting(text, word, other ^ BZD_POSTING_REPEATS, true) &&
             change_posting(text, word, other, false));
 }
 
-/** Completes a term that was counted only in the added values, with the frequency that the index has. */
+/** Adds a term's frequency from the index to its count, which covers only the newly added values. */
 static void add_old_frequency(const struct bzd_text_index *text, struct bzd_term_count *term,
                               uint32_t document) {
     const struct bzd_slice word = bzd_term_counts_word(&text->counts, term);
@@ -199,7 +209,10 @@ static bool update_postings(struct bzd_text_index *text, const struct bzd_field 
     if (!count_fields(&counting, fields, changed, change->versions))
         return false;
     sum_up(&counting, text, change->number, changed->only_grow);
-    /* In these two cases the new statistics do not follow from the old ones, so every field is read. */
+    /*
+     * If the stored length is capped, or the most frequent word may have become rarer, the new statistics
+     * cannot be derived from the old ones. All fields are then counted.
+     */
     if (!counts_all && (stats->length == BZD_DOCUMENT_LENGTH_MAX ||
                         (counting.tops[0] == stats->top_frequency && counting.tops[1] < counting.tops[0]))) {
         bzd_term_counts_clear(&text->counts, false);
@@ -219,7 +232,9 @@ static bool update_postings(struct bzd_text_index *text, const struct bzd_field 
     return true;
 }
 
-/** Removes the fields that are the same in both versions from `changed`, and compares the others. */
+/**
+ * Compares each field of `changed->numbers` in the two versions, and clears the bits of the unchanged fields.
+ */
 static void find_changed(struct changed_fields *changed, const struct bzd_field *fields,
                          const uint8_t *const versions[2]) {
     changed->only_grow = versions[0] != NULL && versions[1] != NULL;

@@ -26,7 +26,7 @@ struct bzd_stemmer {
     const char *language;
 };
 
-/** What a query reads. A view has a copy that owns the two roots. */
+/** The part of a text index that queries read. A view's copy holds references to the roots of both trees. */
 struct bzd_text_state {
     struct bzd_text_node *postings;
     struct bzd_documents documents;
@@ -50,8 +50,11 @@ static inline uint64_t bzd_document_code(const uint8_t *entry, uint32_t number) 
 /** Looks up the number of an entry in a tree of keys. Returns false if the tree lacks the entry. */
 bool bzd_document_find(const struct bzd_pairs *keys, const uint8_t *entry, uint32_t *number_out);
 
-/** Writes the stem of a folded word, between two marks, to `link`. If the word has no stem, that is the word
- * itself. Returns the size, or 0 if there is no memory. The word has at most ::BZD_STEMMED_SIZE_MAX bytes. */
+/**
+ * Writes BZD_LINK_MARK, the stem of a case-folded word, and BZD_LINK_MARK again to `link`. A word without a
+ * stem serves as its own stem. Returns the number of bytes written, or 0 if memory runs out. The word has at
+ * most ::BZD_STEMMED_SIZE_MAX bytes.
+ */
 size_t bzd_stemmer_link(const struct bzd_stemmer *stemmer, struct bzd_slice word,
                         uint8_t link[BZD_WORD_SIZE_MAX]);
 

@@ -68,8 +68,10 @@ static const uint8_t *covered_at(const struct unique_check *check, const struct 
     return ref != 0 ? bzd_index_covered(check->index, bzd_arena_at(txn_key->shard->arena, ref)) : NULL;
 }
 
-/** Removes the old entry of a staged key from the tree. With `adds`, it checks the new entry and adds it
- * instead. */
+/**
+ * Without `adds`, removes a transaction key's old entry from the check's tree. With `adds`, checks the key's
+ * new entry for duplicates, and adds it to the tree unless it is the transaction's only key.
+ */
 static blitzdb_status try_txn_key(struct unique_check *check, const struct bzd_txn_key *txn_key, bool adds,
                                   bool is_alone) {
     const struct bzd_index *index = check->index;

@@ -29,7 +29,9 @@ static bool record_move(struct bzd_training_host *host, const uint8_t *entry, ui
     return change_tree(vectors, entry, from, false) && change_tree(vectors, entry, to, true);
 }
 
-/** Gives the place of an entry to `heir`, which has the same vector. With NULL, it removes the entry. */
+/**
+ * Replaces `entry` in its cell by `heir`, which has the same vector. If `heir` is NULL, it removes `entry`.
+ */
 static bool replace_entry(const struct bzd_vectors *vectors, const uint8_t *entry, uint32_t cell,
                           const uint8_t *heir) {
     return (cell == 0 || bzd_ivf_replace(*vectors->ivf, cell, entry, heir)) &&

@@ -23,7 +23,7 @@ struct bzd_vectors {
     struct bzd_ivf **ivf; /**< points to NULL while the field has no vectors */
     struct bzd_pairs **tree;
     struct bzd_pair_memory *memory;
-    uint64_t *changes; /**< receives the work that was done, in the unit of one changed pair */
+    uint64_t *changes; /**< is increased by the work done, counted as an equivalent number of changed pairs */
 };
 
 /** Implements bzd_index_update() for the field. If it returns false, memory has run out, and the index must

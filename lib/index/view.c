@@ -61,7 +61,10 @@ static bool is_known(const struct bzd_index *index, const uint8_t *entry) {
     return bzd_index_lists(index, view->keys[1], entry);
 }
 
-/** Looks keys up for the newest view of an index. All shards were locked before the view was opened. */
+/**
+ * Looks up the listed keys, and collects the entries that the index's newest view contains. The caller has
+ * held all shard locks since before it opened that view.
+ */
 static void find_listed(const struct bzd_index *index, struct bzd_listed_keys *listed) {
     const struct bzd_store *store = index->all->lock.store;
     const unsigned keyspace = index->declaration->keyspace;
@@ -220,8 +223,10 @@ static __attribute__((cold)) bzd_ref root_of(const struct bzd_shard *shard, bzd_
     return value.trees->root;
 }
 
-/** Returns the bytes that a new entry shares with the entry that it replaces. The writer may still be an
- * owner of a new root. */
+/**
+ * Returns the number of bytes that a new entry shares with the entry that it replaces. A new root does not
+ * count as shared merely because the writer still holds a reference to it.
+ */
 static __attribute__((cold)) uint64_t inherited_bytes(const struct bzd_shard *shard, bzd_ref old_root,
                                                       bzd_ref new_ref) {
     bzd_ref root = root_of(shard, new_ref);
@@ -248,7 +253,10 @@ __attribute__((cold)) bool bzd_view_keeps(struct bzd_indexes *all, const struct 
     if (shared <= inherited)
         return false;
     if (bzd_head_is_shared(bzd_heap_head(heap, root)))
-        /* The other owner might not be a retired entry, and could free the bytes that would be credited. */
+        /*
+         * The root's other owner may not be a retired entry. It could then free the shared blocks while they
+         * are still counted in `retired_bytes`.
+         */
         return true;
     all->newest_view->left_bytes += shared - inherited;
     all->lock.store->retired_bytes += shared - inherited;

@@ -16,7 +16,9 @@
 
 struct bzd_indexes;
 
-/** The size of a view's Bloom filter in bits, as a power of two, and the most entries that it takes. */
+/**
+ * The base-2 logarithm of the number of bits in a view's Bloom filter, and the most entries that it holds.
+ */
 enum { BZD_VIEW_FILTER_LOG2 = 13, BZD_VIEW_FILTERED_MAX = 4096 };
 
 struct bzd_view {
@@ -24,7 +26,10 @@ struct bzd_view {
     const struct bzd_field *fields;
     struct bzd_heap *heap;
     int64_t now_ms; /**< the time of the view; 0 if nothing can expire */
-    /** the number of keys that have expired or may have an expired field; the first pairs of `deadlines` */
+    /**
+     * The number of *due* keys, which have expired or may have an expired field. They are the first pairs of
+     * `deadlines`.
+     */
     uint64_t due_count;
     struct bzd_pairs *deadlines;     /**< NULL if no key is due */
     const struct bzd_pairs *keys[2]; /**< two trees that together contain every key exactly once */
@@ -41,7 +46,7 @@ struct bzd_view {
     struct bzd_detached_list tables;
     /** the size of those tables, and of blocks that newer versions of retired entries no longer share */
     uint64_t left_bytes;
-    /** a Bloom filter of the entries that are due, which saves reading the others */
+    /** A Bloom filter of the due entries. An entry that is not in it need not be checked for expiry. */
     uint8_t due_filter[(1 << BZD_VIEW_FILTER_LOG2) / 8];
 };
 
@@ -53,9 +58,11 @@ struct bzd_listed_keys {
     unsigned found_count;
 };
 
-/** Opens a view through a handle that has passed bzd_enter(). It allocates nothing if the index is built.
+/**
+ * Opens a view through a handle that has passed bzd_enter(). It allocates nothing if the index is built.
  * Otherwise it does one step of the build and returns BUSY, and the caller tries again. It can also return
- * NOT_FOUND, NO_MEMORY, or INVALID for a section that is not whole. `listed` may be NULL. */
+ * NOT_FOUND, NO_MEMORY, or INVALID for a section that has not locked all keys. `listed` may be NULL.
+ */
 blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const char *name,
                              struct bzd_listed_keys *listed);
 void bzd_view_close(struct bzd_view *view);
@@ -69,7 +76,7 @@ static inline bool bzd_view_has_one_word(const struct bzd_view *view, const stru
 /** Returns false if the key of an entry has expired at the time of the view. `field` is NULL or a field that
  * the entry stores, which must not have expired either. */
 bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry, const struct bzd_field *field);
-/** Does the same for a document of the inverted index. */
+/** Works like bzd_view_is_live() for a document of the inverted index. */
 bool bzd_view_has_document(const struct bzd_view *view, uint32_t document, const struct bzd_field *field);
 
 /**
@@ -78,9 +85,11 @@ bool bzd_view_has_document(const struct bzd_view *view, uint32_t document, const
  */
 bool bzd_view_may_read(const struct bzd_indexes *all, const uint8_t *entry);
 
-/** Returns true if an entry that leaves its table must be retired for a view. If not, the blocks that it
- * leaves to previously retired entries stop counting against the memory limit. The caller holds the index
- * lock, and a view is open. */
+/**
+ * Returns true if an entry that is removed from its table must be *retired*, that is, kept alive for an open
+ * view. Otherwise the entry can be freed, and the blocks that then belong only to retired entries no longer
+ * count against the memory limit. The caller holds the index lock, and a view is open.
+ */
 bool bzd_view_keeps(struct bzd_indexes *all, const struct bzd_shard *shard, bzd_ref ref, bzd_ref new_ref);
 
 /** Implements the guard's `retire` hook. */

@@ -26,7 +26,7 @@ static bool is_blank(unsigned byte) {
     return byte == ' ' || byte - '\t' <= '\r' - '\t';
 }
 
-/** Finds the bytes up to the next separator, which may be none. */
+/** Finds the next word up to a separator or the end, without surrounding blanks. The word may be empty. */
 static bool next_maybe_empty(const blitzdb_field *field, struct bzd_slice bytes, size_t *at,
                              struct bzd_slice *word_out) {
     const uint8_t *text = bytes.data;
@@ -70,8 +70,10 @@ bool bzd_words_next(const blitzdb_field *field, struct bzd_slice bytes, size_t *
     return true;
 }
 
-/** Applies Unicode's simple case folding. In a range whose distance is 1, capitals and small letters
- * alternate. */
+/**
+ * Applies Unicode's simple case folding. `distance` is the offset from a capital to its small letter. In a
+ * range where it is 1, capitals and small letters alternate.
+ */
 static unsigned fold_letter(unsigned letter) {
     static const struct {
         uint16_t first, last;
