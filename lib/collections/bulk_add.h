@@ -20,11 +20,12 @@ struct bzd_bulk_add {
 /** Begins to add elements of a type through the handle of a value without a key. */
 void bzd_bulk_add_begin(struct bzd_bulk_add *bulk, blitzdb *value, uint32_t type);
 /**
- * Adds a copy of an element now or later. Returns CONDITION_FAILED if an element was not new, and otherwise
- * the statuses of blitzdb_collection_add(). The element must not have expired.
+ * Copies an element into the buffer, and adds the buffered elements to the value when the buffer is full.
+ * Returns CONDITION_FAILED if an element already existed, and otherwise the statuses of
+ * blitzdb_collection_add(). The element must not have expired.
  */
 blitzdb_status bzd_bulk_add_element(struct bzd_bulk_add *bulk, const blitzdb_element *element);
-/** Adds the waiting elements now. It has the same statuses. */
+/** Adds the waiting elements now. It returns the same statuses as bzd_bulk_add_element(). */
 blitzdb_status bzd_bulk_add_flush(struct bzd_bulk_add *bulk);
 /** Adds the waiting elements if `status` is OK, frees the buffers, and returns the first failure. */
 blitzdb_status bzd_bulk_add_end(struct bzd_bulk_add *bulk, blitzdb_status status);

@@ -112,8 +112,8 @@ static void pass(struct walk *walk, struct bzd_slice item) {
 }
 
 /**
- * Passes on the items of a page from a hash on, and returns the first hash of the next page. After a merge,
- * the hash may lie in the middle of the page.
+ * Reports the items of one page whose hashes are at least `hash`, and returns the first hash of the next
+ * page. If pages were merged since the previous call, `hash` may lie in the middle of the page.
  */
 static uint64_t walk_page(struct walk *walk, const struct bzd_tree *tree, uint32_t hash) {
     const struct bzd_value *value = &walk->reading.value;
@@ -184,7 +184,7 @@ struct draw {
     uint64_t seed;
     uint64_t length;
     bool repeats;
-    uint32_t *live_ranks; /**< If this is not NULL, the sequence consists of positions in it. */
+    uint32_t *live_ranks; /**< If this is not NULL, the sequence consists of indexes into this array. */
 };
 
 static uint64_t dice(const struct draw *draw, unsigned round, uint64_t number) {
@@ -210,8 +210,10 @@ static uint64_t rank_of_turn(const struct draw *draw, uint64_t turn) {
     return turn;
 }
 
-/** Restricts a draw to the `count` elements that have not expired. If memory runs out, the draw is only
- * slower. */
+/**
+ * Restricts a draw to the `count` elements that have not expired. If memory runs out, the draw stays
+ * unrestricted, which is correct but slower.
+ */
 static void list_live_ranks(struct draw *draw, const struct bzd_reading *reading, uint64_t count,
                             const blitzdb_env *env) {
     struct bzd_place place;

@@ -14,7 +14,10 @@
  */
 bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score);
 
-/** Puts an element where bzd_editing_find() has found `old`, and counts it in the outcome. */
+/**
+ * Writes an element at the position `found`, and counts it in the outcome. `old` and `found` are the results
+ * of bzd_editing_find().
+ */
 blitzdb_status bzd_put_element(struct bzd_editing *editing, const blitzdb_element *element,
                                const blitzdb_element *old, struct bzd_found *found, bool is_last);
 

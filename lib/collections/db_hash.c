@@ -36,7 +36,8 @@ blitzdb_status blitzdb_hash_del(blitzdb *db, const void *key, size_t key_size, c
                           bzd_slice_of(field, field_size));
 }
 
-enum { ADDS_NUMBER, ADDS_SCORE }; /* The increment is the request's number, or its element's score. */
+/* These flags say whether the increment is the request's `number` or the `score` of its element. */
+enum { ADDS_NUMBER, ADDS_SCORE };
 
 static blitzdb_status run_increment(struct bzd_editing *editing, const struct bzd_request *request) {
     const blitzdb_element *field = request->elements;
@@ -147,7 +148,10 @@ static blitzdb_status expire_each(struct bzd_editing *editing, const struct bzd_
     return status;
 }
 
-/** An attempt in place may have to be repeated, but `see` must be called only once for each field. */
+/**
+ * Changes the expiry of fields. It tries to do so in place only if there is no `see`, because a failed
+ * attempt is repeated on a copy, and `see` must be called only once for each field.
+ */
 static blitzdb_status run_expire_at(struct bzd_editing *editing, const struct bzd_request *request) {
     const blitzdb_status status =
         request->results.see == NULL ? bzd_put_in_place(editing, request, expire_each) : BLITZDB_BUSY;
@@ -191,7 +195,10 @@ blitzdb_status blitzdb_hash_get_and_del(blitzdb *db, const void *key, size_t key
                                        user, outcome_out);
 }
 
-/** The request of blitzdb_hash_set_and_expire() has the flags of the expiry above those of the elements. */
+/**
+ * blitzdb_hash_set_and_expire() packs two sets of flags into its request. The expiry flags are shifted left
+ * by this many bits.
+ */
 enum { EXPIRE_FLAGS_SHIFT = 8 };
 
 static bool all_are_allowed(struct bzd_editing *editing, const struct bzd_request *request) {

@@ -115,13 +115,19 @@ static blitzdb_status plan_move(struct bzd_editing *from, const struct bzd_reque
     return bzd_editing_keep(from, &move_out->put.element);
 }
 
-/** Moves an element within a list, to the end in `flags`. It adds a copy, and then cuts at the other end. */
+/**
+ * Moves an element within one list, to the end that `request->flags` names. It adds a copy there, and then
+ * removes the original.
+ */
 static blitzdb_status run_rotate(struct bzd_editing *editing, const struct bzd_request *request) {
     struct bzd_move move;
     blitzdb_status status = plan_move(editing, request, NULL, request->flags, &move);
     if (status != BLITZDB_OK)
         return status;
-    /* The insert may free the page of the element, so the bytes come from the end of its copy. */
+    /*
+     * The insert may free the page that holds the element, so the bytes are read from the copy at the end of
+     * `taken`.
+     */
     move.put.element.data = editing->taken.data + editing->taken.size - move.put.element.size;
     move.take.rank += request->number == BLITZDB_LIST_TAIL && request->flags == BLITZDB_LIST_HEAD;
     editing->outcome.added = editing->outcome.removed = 1;
@@ -292,7 +298,10 @@ blitzdb_status blitzdb_list_insert(blitzdb *db, const void *key, size_t key_size
     return side <= BLITZDB_LIST_TAIL ? bzd_request_submit(&request, db, key, key_size) : BLITZDB_INVALID;
 }
 
-/** The search stays one match ahead, because the last removal can be made in place if it is the only one. */
+/**
+ * Removes matching elements. It finds the next match before each removal, in order to know which removal is
+ * the last. A call's only removal can then be made in place.
+ */
 static blitzdb_status run_remove(struct bzd_editing *editing, const struct bzd_request *request) {
     const bool backwards = request->number < 0;
     const uint64_t most = backwards ? 0 - (uint64_t)request->number : (uint64_t)request->number;

@@ -28,7 +28,10 @@ blitzdb_status blitzdb_set_remove(blitzdb *db, const void *key, size_t key_size,
 
 enum { DRAWN_MAX = 64 };
 
-/** Draws distinct members, keeps them in that order, and lists their ranks in descending order. */
+/**
+ * Draws `count` distinct random members, and copies them to `editing->taken` in the order drawn. `ranks`
+ * receives their ranks in descending order.
+ */
 static blitzdb_status draw(struct bzd_editing *editing, size_t count, uint32_t ranks[DRAWN_MAX],
                            struct bzd_decoded *last_out) {
     const uint64_t length = bzd_value_count(&editing->value);
@@ -36,7 +39,7 @@ static blitzdb_status draw(struct bzd_editing *editing, size_t count, uint32_t r
     for (size_t drawn = 0; drawn < count && status == BLITZDB_OK; drawn++) {
         uint32_t rank = (uint32_t)(bzd_random(editing->core) % (length - drawn));
         size_t at = drawn;
-        for (; at > 0 && ranks[at - 1] <= rank; at--, rank++) /* The rank counts only the other members. */
+        for (; at > 0 && ranks[at - 1] <= rank; at--, rank++) /* Skip the members already drawn. */
             ranks[at] = ranks[at - 1];
         ranks[at] = rank;
         bzd_value_at(&editing->value, rank, last_out);

@@ -95,8 +95,10 @@ static inline bool may_edit_in_place(const struct bzd_editing *editing) {
             (subject->is_all && !bzd_txn_key_is_guarded(subject->txn_key, editing->value.type->number)));
 }
 
-/* Several edits use a copy while a read view of the database is open, because a write in place adds only one
- * path of copied pages to the view's memory use. */
+/*
+ * While a read view of the database is open, a call with several edits works on a copy. The view's memory
+ * accounting assumes that a write in place copies only one root-to-leaf path.
+ */
 bool bzd_editing_allows_in_place(const struct bzd_editing *editing) {
     const struct bzd_subject *subject = &editing->subject;
     return may_edit_in_place(editing) && (subject->txn == NULL || subject->txn_key->staged != 0 ||
@@ -104,8 +106,9 @@ bool bzd_editing_allows_in_place(const struct bzd_editing *editing) {
 }
 
 /*
- * An optimistic transaction copies pages instead of recording reverse edits if a CUT or a push has more
- * elements than this, or if the reverse edits for several elements would hold more bytes.
+ * An optimistic transaction normally records undo edits for its rollback. It copies the pages instead if a
+ * CUT or a push has more than REVERSED_MAX elements, or if the undo edits for several elements would exceed
+ * REVERSED_BYTES_MAX bytes.
  */
 enum { REVERSED_MAX = 16, REVERSED_BYTES_MAX = 32 * 1024 };
 
@@ -123,7 +126,10 @@ static bool has_small_reverse(const struct bzd_value *value, const struct bzd_ed
     return bytes <= REVERSED_BYTES_MAX;
 }
 
-/** Returns true if a CUT of several elements leaves some, and cannot fail. */
+/**
+ * Returns true if a CUT of several elements can be made in place, because it cannot fail and does not empty
+ * the collection.
+ */
 static __attribute__((cold)) bool can_cut_in_place(const struct bzd_editing *editing,
                                                    const struct bzd_edit *cut) {
     const struct bzd_value *value = &editing->value;
@@ -147,7 +153,7 @@ static bool fits_in_place(struct bzd_editing *editing, const struct bzd_edit *ed
 bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *edit) {
     const struct bzd_txn *txn = editing->subject.txn;
     struct bzd_place place;
-    /* An optimistic transaction records the reverse of one edit at a time. */
+    /* An optimistic transaction can record the undo of only one edit at a time. */
     if (editing->has_read_view || txn == NULL || bzd_is_optimistic(txn->db))
         return false;
     bzd_place_at_rank(&place, editing->value.trees, edit->rank);
@@ -316,7 +322,7 @@ blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice 
 }
 
 /**
- * Logs the removal of the names that exist, and returns NOT_FOUND if there is none, or BUSY if a page is
+ * Logs the removal of each given name that exists. Returns NOT_FOUND if none exists, or BUSY if a page is
  * shared or a field has expired. A name that is given twice is logged twice, which is harmless, because a
  * replay skips names that do not exist.
  */
@@ -340,7 +346,10 @@ static __attribute__((cold)) blitzdb_status log_removals(struct bzd_editing *edi
     return status;
 }
 
-/** Searches for each name twice, which is cheaper than copying nodes. It may return BUSY. */
+/**
+ * Removes names in place. It searches for each name twice, first to log it and then to remove it, which is
+ * cheaper than copying nodes. Returns BUSY if the caller must remove the names from a copy instead.
+ */
 static __attribute__((cold)) blitzdb_status remove_in_place(struct bzd_editing *editing,
                                                             const blitzdb_element names[], size_t count) {
     struct bzd_value *value = &editing->value;
@@ -468,8 +477,9 @@ static blitzdb_status stage_target(struct bzd_editing *to, struct bzd_move *move
 }
 
 /*
- * A key that appears or disappears is staged first. The other keys are edited in place once the commit cannot
- * fail. Only the first of two such edits may need memory.
+ * A key that the move creates or deletes is staged first. A key that stays is edited in place, once the
+ * commit can no longer fail. If both keys are edited in place, only the first edit (the insert) can need
+ * memory.
  */
 blitzdb_status bzd_editing_move(struct bzd_editing *from, struct bzd_editing *to, struct bzd_move *move) {
     struct bzd_txn *txn = from->subject.txn;

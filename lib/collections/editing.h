@@ -34,10 +34,10 @@ struct bzd_editing {
     struct bzd_buffer edits; /**< the encoded edits so far, if they are logged */
     /** The elements that are passed to the caller afterwards, encoded as PUTs, or else an undo log. */
     struct bzd_buffer taken;
-    uint64_t ways;           /**< the number of paths from a root to a page that the edits may have copied */
+    uint64_t ways;           /**< an upper bound on the root-to-leaf paths that the edits have copied */
     uint32_t expired_fields; /**< the expired fields that the edits have overwritten or dropped */
     struct bzd_puts *puts;   /**< NULL except during bzd_put_in_place() */
-    uint64_t reversed_bytes; /**< the bytes that the reverse edits of this call would hold */
+    uint64_t reversed_bytes; /**< the size of the edits that would undo this call */
     unsigned piggyback_count;
     struct bzd_edit piggybacks[BZD_PIGGYBACKS_MAX];
     blitzdb_outcome outcome;
@@ -45,7 +45,7 @@ struct bzd_editing {
         int64_t integer;
         double real;
     } sum; /**< the result of an increment */
-    /** Most calls log and keep so few bytes that the two buffers need no allocation. */
+    /** Initial storage for `edits` and `taken`. It is large enough that most calls need no allocation. */
     uint8_t edits_room[BZD_EDITING_ROOM], taken_room[BZD_EDITING_ROOM];
 };
 
@@ -57,7 +57,7 @@ blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject
 int64_t bzd_editing_now_ms(struct bzd_editing *editing);
 /** Returns the time to record in a stream. It is the real time even in a section that replays changes. */
 int64_t bzd_editing_timestamp_ms(struct bzd_editing *editing);
-/** Appends an edit to a buffer that uses `room` for as long as that is large enough. */
+/** Appends an encoded edit to a buffer. The buffer uses `room` as its storage until it outgrows it. */
 blitzdb_status bzd_editing_append(struct bzd_buffer *buffer, uint8_t room[BZD_EDITING_ROOM],
                                   const struct bzd_edit *edit);
 /** Searches for a name. Returns its element, or NULL if it is absent or has expired. */
@@ -76,8 +76,8 @@ int bzd_editing_keep(void *editing, const blitzdb_element *element);
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last);
 /**
- * Adds the elements that bzd_value_load_begin() takes, as the first edits of a call. If it takes all of them,
- * no further edit may follow.
+ * Bulk-loads the elements that bzd_value_load_begin() accepts, as the first edits of a call. If it accepts
+ * all elements, no further edit may follow.
  */
 blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *load);
 /**
@@ -90,8 +90,8 @@ blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *lo
  */
 bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *edit);
 /**
- * These apply a REMOVE of a name and a CUT like bzd_editing_apply(), and count them in the outcome. It is not
- * an error if there is nothing to remove.
+ * These functions apply a REMOVE of a name, or a CUT of a range of ranks, as bzd_editing_apply() does. They
+ * count the removed elements in the outcome. It is not an error if there is nothing to remove.
  */
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last);
 blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint64_t count, bool is_last);
@@ -106,7 +106,10 @@ blitzdb_status bzd_editing_remove_ranks(struct bzd_editing *editing, const uint3
                                         bool is_last);
 /** Drops all elements. Further edits may follow only if the removal was logged. */
 void bzd_editing_clear(struct bzd_editing *editing);
-/** Makes a CUT the only edit of a key. The caller has already applied it to the copy `result`. */
+/**
+ * Records a CUT as the call's only edit, and replaces the collection with `result`. That is a copy of the
+ * collection to which the caller has already applied the CUT.
+ */
 blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank, uint64_t count,
                                   const struct bzd_value *result);
 
@@ -121,7 +124,7 @@ static inline void bzd_editing_free_taken(struct bzd_editing *editing) {
         bzd_buffer_deinit(&editing->taken);
 }
 
-/* The steps of several edits in place, which must be the only edits of a call */
+/* The following functions make several edits in place. These must be the only edits of the call. */
 
 /** Returns true if the collection may be edited in place. The caller must make its edits atomic, and call
  * bzd_editing_prepare() before each. */
@@ -134,7 +137,9 @@ blitzdb_status bzd_editing_prepare(struct bzd_editing *editing, const struct bzd
 blitzdb_status bzd_editing_keep_edit(struct bzd_editing *editing, const struct bzd_edit *edit);
 /** Reserves room for the record of the edits, if they are logged. */
 blitzdb_status bzd_editing_begin_in_place(struct bzd_editing *editing, struct bzd_record *record_out);
-/** Records the edits if `status` is OK. The roots are stored in any case, because a failure may replace them.
+/**
+ * Records the edits if `status` is OK. The trees' roots are stored even after a failure, because a failed
+ * edit may have replaced them.
  */
 blitzdb_status bzd_editing_end_in_place(struct bzd_editing *editing, const struct bzd_record *record,
                                         blitzdb_status status);
@@ -147,7 +152,8 @@ struct bzd_move {
 
 /**
  * Moves an element to another key without copying pages. The transaction must do nothing else, and must abort
- * after a failure. It returns CONDITION_FAILED, and changes nothing, if both halves have to be staged.
+ * after a failure. If the move cannot be made in place, it returns CONDITION_FAILED and changes nothing, and
+ * the caller must stage the removal and the insertion separately.
  */
 blitzdb_status bzd_editing_move(struct bzd_editing *from, struct bzd_editing *to, struct bzd_move *move);
 

@@ -13,12 +13,14 @@
 
 struct bzd_number_block;
 
-/** An empty array has only its `heap` set. */
+/** To initialize an empty array, zero it and set `heap`. */
 struct bzd_members {
     const struct bzd_heap *heap;
     blitzdb_element *elements;
     size_t count, capacity;
-    /** The caller may set this to a count that the array will reach, so that it gets there in one step. */
+    /**
+     * The caller may set this to the expected number of members, so that the array is allocated only once.
+     */
     size_t expected_count;
     /** Twice `capacity` slots. A slot has a hash in its upper half and an index plus 1 in its lower half. */
     uint64_t *slots;
@@ -29,13 +31,16 @@ void bzd_members_deinit(struct bzd_members *members);
 
 /** Appends a member whose name is known to be new. It is a ::blitzdb_element_fn that returns a status. */
 int bzd_members_append(void *members, const blitzdb_element *member);
-/** Appends a member unless its name is there. `old_out` receives the member that has the name, or NULL. */
+/**
+ * Appends a member unless a member with the same name exists. `old_out` receives that existing member, or
+ * NULL if the name is new.
+ */
 blitzdb_status bzd_members_put(struct bzd_members *members, const blitzdb_element *member,
                                blitzdb_element **old_out);
 /** Returns the member with a name, or NULL. At least one member must have been put. */
 blitzdb_element *bzd_members_find(const struct bzd_members *members, struct bzd_slice name);
 
-/** Adds the members to a value that has a type. After a failure it may have some of them. */
+/** Adds the members to `value`, whose type must be set. After a failure, `value` may hold some of them. */
 blitzdb_status bzd_members_store(const struct bzd_members *members, struct bzd_value *value);
 
 #endif

@@ -8,7 +8,7 @@ enum { PUTS_MAX = 128 };
 /** A blob that no page refers to. It holds the old or the new version of a field of a hash. */
 struct held_blob {
     uint8_t stub[BZD_STUB_SIZE];
-    bool is_old; /**< It is the old version, which returns to the page only if the call is undone. */
+    bool is_old; /**< The blob is the old version, which is put back only if the call is undone. */
 };
 
 /** The state of the edits that are made in place. The edits that undo them are in the editing's `taken`. */
@@ -84,7 +84,10 @@ static blitzdb_status begin_replacement(struct bzd_editing *editing, const struc
     return status;
 }
 
-/** Puts a held blob into the page of its field if that version is to stay, and otherwise releases it. */
+/**
+ * Finishes the replacement of a field. If the held blob is the version that is to stay, it is put into the
+ * field's page. Otherwise the reference to it is dropped.
+ */
 static void end_replacement(struct bzd_tree *tree, const struct held_blob *blob, bool is_undone) {
     struct bzd_decoded field;
     struct bzd_found found;
@@ -156,7 +159,9 @@ static bool suits_request(struct bzd_editing *editing, const struct bzd_request 
         count > FEW_PUTS + bzd_value_count(&editing->value) / ELEMENTS_FOR_PUT ||
         !is_plainly_hashed(&editing->value))
         return false;
-    /* If the first of many members is new, all probably are, and may be neighbours. That suits a bulk load.
+    /*
+     * If the first of many sorted set members is new, the others probably are too, and they may be adjacent
+     * in score order. A bulk load is then faster.
      */
     return count <= FEW_MEMBERS || editing->value.type != &bzd_type_sorted_set ||
            bzd_editing_find(editing, bzd_element_name(request->elements), &found) != NULL;

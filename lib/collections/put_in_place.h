@@ -20,7 +20,10 @@
 blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const struct bzd_request *request,
                                 blitzdb_status (*run)(struct bzd_editing *, const struct bzd_request *));
 
-/** Implements bzd_apply_put() during bzd_put_in_place(). It returns BUSY if the name may be a repeat. */
+/**
+ * Implements bzd_apply_put() during bzd_put_in_place(). It returns BUSY if the name has the same hash as an
+ * earlier name of the call, because the call may then be editing one element twice.
+ */
 blitzdb_status bzd_put_reversibly(struct bzd_editing *editing, const struct bzd_edit *edit,
                                   struct bzd_found *found, bool is_last);
 

@@ -15,8 +15,8 @@ struct bzd_reading {
 };
 
 /**
- * Checks the arguments, locks the key and looks up its value of any type. If it returns OK, bzd_reading_end()
- * must follow. `is_use` counts the read as a use for eviction.
+ * Checks the arguments, locks the key and looks up its value, which may have any type. If it returns OK,
+ * bzd_reading_end() must follow. If `is_use` is set, the read counts as an access for the eviction policy.
  */
 blitzdb_status bzd_reading_begin_any(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
                                      bool is_use);
@@ -29,19 +29,22 @@ blitzdb_status bzd_reading_begin_collection(struct bzd_reading *reading, const b
 blitzdb_status bzd_reading_begin(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
                                  unsigned type);
 /**
- * Announces that this many elements will be read. For more than a few, it takes a read view and releases the
- * lock.
+ * Declares that the caller will read `count` elements. Unless they are few and small, this takes a read view
+ * of the collection and unlocks the key.
  */
 void bzd_reading_expect(struct bzd_reading *reading, uint64_t count);
 void bzd_reading_end(struct bzd_reading *reading);
 
 /**
- * Begins a reading, and searches for a name in a type that has names. After NOT_FOUND the reading has ended.
+ * Begins to read a hash, set or sorted set, and looks up one field or member. The caller calls
+ * bzd_reading_end() only if the result is OK.
  */
 blitzdb_status bzd_reading_find(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
                                 unsigned type, struct bzd_slice name, struct bzd_found *found_out);
 
-/** Gives an empty value a read view of what a key holds now. For a string it sets only the type. */
+/**
+ * Stores a read view of a key's current collection in the empty `value`. For a string it sets only the type.
+ */
 blitzdb_status bzd_reading_freeze(struct blitzdb_value *value, const blitzdb *db, struct bzd_slice key);
 
 #endif

@@ -124,8 +124,8 @@ static blitzdb_status deliver(const struct bzd_request *request, struct bzd_edit
         bzd_editing_free_taken(editing);
     }
     /*
-     * Free more than the call may have added or copied, so that memory stays bounded even without
-     * maintenance.
+     * Free more of the heap's dropped blocks (pages/heap.h) than this call can have allocated, so that memory
+     * stays bounded even without maintenance.
      */
     enum { COPIED_FOR_EDIT = 16 * 1024 };
     struct bzd_heap *heap = &editing->core->store.heap;
@@ -170,7 +170,7 @@ static blitzdb_status submit_in_scope(const struct bzd_request *request, const b
 
 blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db, const void *key,
                                   size_t key_size) {
-    struct bzd_txn_key txn_key; /* It is not cleared, because the transaction fills it in. */
+    struct bzd_txn_key txn_key; /* It is not zeroed, because the transaction fills it in. */
     struct bzd_txn txn;
     struct bzd_editing editing;
     txn_key.key = bzd_slice_of(key, key_size);
@@ -214,8 +214,8 @@ static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taki
 }
 
 /**
- * Stages both halves of a move or neither, because the transaction may continue after a failure. deliver()
- * must follow.
+ * Stages both halves of a move or neither, because the transaction may continue after a failure. The caller
+ * must call deliver() afterwards.
  */
 static __attribute__((cold)) blitzdb_status stage_move(const struct bzd_request *take,
                                                        const struct bzd_request *put,

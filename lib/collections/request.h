@@ -23,8 +23,9 @@ struct bzd_results {
 struct bzd_request {
     blitzdb_status (*run)(struct bzd_editing *editing, const struct bzd_request *request);
     /**
-     * Fills in a move for bzd_editing_move(), and may return NOT_FOUND. It is set in the request that takes
-     * the element. `target` is the collection that receives it, and `to_number` the `number` of that request.
+     * Fills in `move_out` for bzd_editing_move(), and may return NOT_FOUND. It is set only in the request
+     * that takes the element. `target` is the receiving collection, and `to_number` is the `number` of the
+     * request that puts the element there.
      */
     blitzdb_status (*plan_move)(struct bzd_editing *from, const struct bzd_request *request,
                                 const struct bzd_value *target, int64_t to_number, struct bzd_move *move_out);
@@ -47,8 +48,9 @@ blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db
                                   size_t key_size);
 
 /**
- * Atomically runs `take`, which takes an element out of a key, and `put`, which adds that element to the key
- * `to`. The results are those of `take`, whose `flags` are set to whether both keys are the same.
+ * Atomically runs `take`, which removes an element from `key`, and `put`, which adds that element to the key
+ * `to`. The caller gets the results of `take`. While `take` runs, its `flags` are 1 if both keys are the
+ * same, and otherwise 0.
  */
 blitzdb_status bzd_request_move(const struct bzd_request *take, const struct bzd_request *put, blitzdb *db,
                                 struct bzd_slice key, struct bzd_slice to);
@@ -63,7 +65,7 @@ size_t bzd_request_growth(const struct bzd_request *request, size_t key_size);
  * Returns NULL if there is no memory.
  */
 struct bzd_request *bzd_request_copy(const struct bzd_request *request, const blitzdb_env *env);
-/** Copies a call in the same way. Its keys must have been checked. */
+/** Copies a call as bzd_request_copy() copies a request. Its keys must have been checked. */
 struct bzd_call *bzd_call_copy(const struct bzd_call *call, const blitzdb_env *env);
 
 #endif

@@ -37,7 +37,7 @@ struct bzd_scope {
 };
 
 struct blitzdb_value {
-    struct bzd_value value; /**< retained */
+    struct bzd_value value; /**< holds a reference to its trees */
     int64_t now_ms;         /**< the fixed time against which expiries are checked */
     bool passes_limit;      /**< It was created in a section that has lifted the memory limit. */
     struct bzd_scope scope;
