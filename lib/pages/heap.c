@@ -5,7 +5,7 @@
 #include "base/prefetch.h"
 #include "os/mapping.h"
 
-/* The most blocks that one call frees, plus all blobs of the last page that it frees. */
+/* One call frees at most this many blocks, plus the blobs of the last page that it frees. */
 enum { BLOCKS_AT_ONCE = 48 };
 enum { LARGE_BLOCK_MIN = 4096, MAPPED_BLOB_MIN = 512 * 1024 + 1, SURPLUS_UNIT = 4096 };
 /* A smaller block has too few pages to be worth a system call. */
@@ -16,8 +16,9 @@ struct freeing {
     struct bzd_heap *heap;
     unsigned blocks;
     uint64_t bytes;
-    bool keeps_spares; /**< An edit frees the blobs, so another edit will probably need as much soon. */
-    bool is_new_tree;  /**< None of the tree's nodes has been dropped yet. */
+    /** Keep large blobs as spares, because a later edit will probably need blobs of that size. */
+    bool keeps_spares;
+    bool is_new_tree; /**< None of the tree's nodes has been dropped yet. */
 };
 
 blitzdb_status bzd_heap_init(struct bzd_heap *heap, struct bzd_arena *arenas,
@@ -42,9 +43,12 @@ void bzd_heap_deinit(struct bzd_heap *heap) {
     bzd_mutex_deinit(&heap->mutex);
 }
 
-/** Runs of large blocks are long. Under a memory limit only arena 0 makes new ones, so that few are partly
- * filled. The runs that other arenas made before the limit was set are filled first. Otherwise every block
- * freed there would be slack that only a pass over all keys can remove. */
+/**
+ * Allocates a large block under a memory limit. An arena cuts blocks of one size from a *run*, and runs of
+ * large blocks take much memory. Only arena 0 therefore starts new runs, so that few runs are partly filled.
+ * Runs that the other arenas started before the limit was set are filled first. Otherwise their free blocks
+ * would be wasted until a compaction pass over all keys.
+ */
 static blitzdb_status alloc_large_block(struct bzd_heap *heap, size_t size, unsigned *arena_out,
                                         bzd_ref *ref_out) {
     for (*arena_out = BZD_HEAP_ARENAS - 1; *arena_out > 0; --*arena_out)
@@ -171,7 +175,10 @@ static void count_collected(struct bzd_heap *heap) {
 
 static void free_page(struct freeing *freeing, bzd_ref ref) {
     const struct bzd_page *page = bzd_heap_at(freeing->heap, ref);
-    /* The first page is the whole of a small collection, which a cache or a queue soon replaces. */
+    /*
+     * If the page is the first block freed, it is usually a whole small collection. A cache or a queue soon
+     * replaces such a collection, so its large blobs are kept as spares.
+     */
     freeing->keeps_spares = freeing->blocks == 0;
     if ((page->head.flags & BZD_HAS_BLOBS) != 0)
         release_blobs(freeing, bzd_page_sizes(page), page->head.count, bzd_page_bodies(page));
@@ -179,8 +186,8 @@ static void free_page(struct freeing *freeing, bzd_ref ref) {
 }
 
 /**
- * Frees a page or node that has no owner. If the budget runs out, the node is dropped with its remaining
- * children.
+ * Frees a page or a node that has no owner. Once the call has freed BLOCKS_AT_ONCE blocks, the node and its
+ * remaining children go to the `dropped` list, to be freed later.
  */
 static void free_tree(struct freeing *freeing, bzd_ref ref) {
     struct bzd_heap *heap = freeing->heap;

@@ -21,7 +21,7 @@ enum { BZD_HEAP_ARENAS = 4, BZD_HEAP_ARENA_SHIFT = 40, BZD_HEAP_SPARES = 16 };
 struct bzd_spare {
     bzd_ref ref;
     size_t size;
-    unsigned round; /**< the round of maintenance in which it became a spare */
+    unsigned round; /**< the round of maintenance in which the block became a spare */
 };
 
 /** The size up to which a hashed tree stays compact (place.h). It may be changed at any time. */
@@ -86,14 +86,15 @@ static inline uint32_t bzd_heap_hash(const struct bzd_heap *heap, struct bzd_sli
 /** Allocates a block with one owner and an empty head. Returns NULL if there is no memory. */
 void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref *ref_out);
 /**
- * Works like bzd_heap_alloc() for a block whose first `filled` bytes are about to be written. If many of
- * their pages are new, one system call faults them in.
+ * Works like bzd_heap_alloc() for a block whose first `filled` bytes are about to be written. If those bytes
+ * lie in freshly mapped memory, it prefaults them with a single system call.
  */
 void *bzd_heap_alloc_to_fill(struct bzd_heap *heap, unsigned arena, size_t size, size_t filled,
                              bzd_ref *ref_out);
 /**
- * Allocates a blob for an item, with one owner. A blob that needs a mapping of its own may be a larger spare.
- * Its head then has the *surplus*, in pages of memory.
+ * Allocates a blob with one owner for an item. A blob that is large enough for its own memory mapping may
+ * reuse a slightly larger spare block. `size` in its head then holds the *surplus*, which is the excess size
+ * in units of 4 KiB.
  */
 struct bzd_head *bzd_heap_alloc_blob(struct bzd_heap *heap, unsigned arena, size_t item_size,
                                      bzd_ref *ref_out);
@@ -112,7 +113,7 @@ static inline bool bzd_head_is_shared(const struct bzd_head *head) {
 
 /** Decrements the reference count of a page or node, and frees it with its last owner. `ref` may be 0. */
 void bzd_heap_release(struct bzd_heap *heap, bzd_ref ref);
-/** Releases the blobs of `count` items of a page, whose bodies begin at `body`. */
+/** Drops the references to the blobs among `count` items of a page. The items' bodies begin at `body`. */
 void bzd_heap_release_blobs(struct bzd_heap *heap, const uint8_t *sizes, unsigned count, const uint8_t *body);
 
 static inline bool bzd_heap_has_dropped(const struct bzd_heap *heap) {
@@ -124,19 +125,26 @@ uint64_t bzd_heap_collect(struct bzd_heap *heap);
 /** Frees dropped blocks until it has freed this many bytes, or none are left. */
 void bzd_heap_collect_bytes(struct bzd_heap *heap, uint64_t bytes);
 
-/** Replaces `block` with a spare of its size or a little more. Returns false if there is none. */
+/**
+ * Takes a spare that has at least `block->size` bytes and at most an eighth more, and stores it in `block`.
+ * Returns false if there is none.
+ */
 bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block);
 /** Returns true if bzd_heap_take_spare() would find a spare for a block of `size` bytes. */
 bool bzd_heap_has_spare(struct bzd_heap *heap, size_t size);
 /** Frees the oldest spare. Returns false if there is none. */
 bool bzd_heap_free_oldest_spare(struct bzd_heap *heap);
-/** Keeps a block as a spare, or frees it. */
+/** Keeps a block as a spare. It frees the block instead if it is too small or there is no room for it. */
 void bzd_heap_keep_spare(struct bzd_heap *heap, struct bzd_spare block);
-/** Frees all spares, or ages them by one round of maintenance and frees the old ones. */
+/**
+ * Frees all spares or, with `only_old`, those that have been unused for several rounds of maintenance. Each
+ * call counts as one round.
+ */
 void bzd_heap_free_spares(struct bzd_heap *heap, bool only_old);
 /**
- * Limits the spares and the string buffers. `memory_limit` is 0 if memory is not limited. The spares get a
- * large share of it if they are `reclaimed`, which means that a write frees them when it needs their memory.
+ * Sets the size limits of the spares and the string buffers. `memory_limit` is 0 if memory is not limited.
+ * `reclaimed` says that a write frees spares when it needs their memory, and the spares may then take a
+ * larger share of the limit.
  */
 void bzd_heap_limit_spares(struct bzd_heap *heap, uint64_t memory_limit, bool reclaimed);
 
@@ -145,7 +153,7 @@ static inline uint64_t bzd_heap_buffer_bytes(const struct bzd_heap *heap) {
     return atomic_load_explicit(&heap->buffer_bytes, memory_order_relaxed);
 }
 
-/** Returns the bytes of the spares and of those buffers, which their arenas count as used. */
+/** Returns the bytes of the spares plus bzd_heap_buffer_bytes(). The arenas count all of them as used. */
 static inline uint64_t bzd_heap_spare_bytes(const struct bzd_heap *heap) {
     return atomic_load_explicit(&heap->spare_bytes, memory_order_relaxed);
 }

@@ -27,7 +27,9 @@ static inline struct bzd_slice bzd_item_unescaped(struct bzd_slice item) {
     return item.size > 0 && *bytes == BZD_ITEM_ESCAPE ? bzd_slice_of(bytes + 1, item.size - 1) : item;
 }
 
-/** Fills all of `bytes_out`, and returns the item, which leaves out the zeros at the end. */
+/**
+ * Encodes an integer. It writes all bytes of `bytes_out`, and returns the item without its trailing zeros.
+ */
 struct bzd_slice bzd_item_of_integer(int64_t number, uint8_t bytes_out[BZD_INTEGER_ITEM_MAX]);
 int64_t bzd_item_integer(struct bzd_slice item);
 

@@ -2,7 +2,10 @@
 
 #include "pages/integer_item.h"
 
-/** Returns the bytes of the distances: whole words, and one more that loads may reach into. */
+/**
+ * Returns the size of the array of distances. It is rounded up to whole 8-byte words, plus one word, so that
+ * an 8-byte load of the last distance stays inside it.
+ */
 static size_t distances_size(unsigned count, unsigned width) {
     return ((size_t)count * width + 63) / 64 * 8 + 8;
 }
@@ -56,8 +59,9 @@ bool bzd_intset_create(struct bzd_tree *tree, int64_t numbers[], unsigned count,
         sort(numbers, count);
     }
     /*
-     * The frame leaves room at both ends, so that few inserts need a new one. One load must hold a distance
-     * at any bit offset, which rules out the widths from 57 to 63.
+     * The frame (the range of integers that the base and the width can represent) leaves room at both ends,
+     * so that few inserts need a new frame. One 8-byte load must hold a distance at any bit offset, which
+     * rules out the widths from 57 to 63.
      */
     const uint64_t span = (uint64_t)numbers[count - 1] - (uint64_t)numbers[0];
     const unsigned width = span >> 55 != 0 ? 64 : 64u - (unsigned)__builtin_clzll((span + span / 4) | 1);
@@ -97,7 +101,10 @@ static bool resize(struct bzd_tree *tree, unsigned capacity) {
     return true;
 }
 
-/** Inserts an integer that lies outside the frame. The function is not inlined because of its stack frame. */
+/**
+ * Rebuilds an intset in order to insert an integer that its base and width cannot represent. The function is
+ * not inlined, because it needs much stack space.
+ */
 static __attribute__((noinline)) bool reframe(struct bzd_tree *tree, unsigned rank, int64_t number) {
     const struct bzd_page *page = bzd_heap_at(tree->home.heap, tree->root);
     int64_t numbers[BZD_INTSET_MAX];
@@ -107,7 +114,10 @@ static __attribute__((noinline)) bool reframe(struct bzd_tree *tree, unsigned ra
     return bzd_intset_create(tree, numbers, page->head.size + 1u, bzd_page_is_compact(page));
 }
 
-/** Moves the distances from a rank on up by one slot, or down by one slot and over that rank. */
+/**
+ * With `is_up`, opens a gap at `rank` by moving the distances from there on up by one slot. Otherwise it
+ * removes the distance at `rank` by moving the later ones down.
+ */
 static void shift(struct bzd_intset *set, unsigned rank, bool is_up) {
     const unsigned width = set->width;
     const size_t bit = (size_t)rank * width;
@@ -150,7 +160,7 @@ void bzd_intset_remove(struct bzd_tree *tree, unsigned rank) {
     }
 }
 
-/** Merges two intsets. */
+/** Passes the integers that two intsets have in common to `see`, by walking both in order. */
 static int show_merged(const struct bzd_page *page, const struct bzd_page *other,
                        int (*see)(void *user, struct bzd_slice item), void *user) {
     uint8_t item[BZD_INTEGER_ITEM_MAX];

@@ -12,12 +12,13 @@
 
 #include "pages/place.h"
 
-/** An intset is made of at least the first number of integers, and never holds more than the second. */
+/** An intset is created only for at least BZD_INTSET_MIN integers, and holds at most BZD_INTSET_MAX. */
 enum { BZD_INTSET_MIN = 16, BZD_INTSET_MAX = 512 };
 
 /**
- * Replaces a tree, which may be empty, with an intset of distinct integers, which it sorts. A compact intset
- * has to keep their order too. Returns false if that is impossible, or if there is no memory.
+ * Replaces a tree, which may be empty, with an intset of distinct integers, and sorts `numbers`. A compact
+ * set must keep its insertion order, so with `is_compact` the integers must already be ascending. Returns
+ * false if they are not, or if there is no memory.
  */
 bool bzd_intset_create(struct bzd_tree *tree, int64_t numbers[], unsigned count, bool is_compact);
 /** Returns the rank of an integer, or the rank that it would have. */

@@ -2,12 +2,15 @@
  * @file
  * @brief The layout of the five kinds of blocks in a tree. They are never written to disk.
  *
- *     node   up to 32 children, all nodes or all pages: where each begins, its items, bytes, first deadline
- *     page   | head | a tag for each item, if hashed | a size for each | their bytes, without gaps |
+ *     node   an inner node with up to 32 children, which are all nodes or all pages. For each child it has
+ *            the lowest key, the item count, the memory and a lower bound of the deadlines.
+ *     page   a leaf: | head | a tag for each item, if hashed | a size for each item | the items' bytes |
+ *            A *tag* is the lowest byte of an item's hash.
  *     intset a root page that holds only integers, in a few bits each; see intset.h
- *     blob   one item that is too long for a page, which has the size 255 and a stub for it: reference, size
- *     alias  takes the place of a blob whose first bytes, the *front*, have changed in size, or while it was
- * shared
+ *     blob   one item that is too long for a page. In its place, the page has the size 255 and a *stub*,
+ *            which holds the blob's reference and the item's size.
+ *     alias  a small block that refers to a blob and overrides its first bytes, the *front*. It avoids
+ *            copying the blob when the front changes its size, or changes while the blob is shared.
  *
  * Each block has a reference count. A block that has several owners is never changed.
  */
@@ -95,7 +98,10 @@ struct bzd_alias {
     uint8_t rest[sizeof(void *)]; /**< see bzd_blob_rest() */
 };
 
-/** Returns the base address for the bytes after the front of an item that is in a blob or an alias. */
+/**
+ * Given the address of an item in a blob or an alias, returns an address at which the bytes after the item's
+ * front can be read, at their usual offsets. For a blob, that is `item` itself.
+ */
 static inline const uint8_t *bzd_blob_rest(const uint8_t *item) {
     const struct bzd_head *head = (const struct bzd_head *)(const void *)item - 1;
     if ((head->flags & BZD_IS_ALIAS) != 0)
@@ -115,8 +121,9 @@ struct bzd_child {
 };
 
 /**
- * The keys of a node are followed by three more arrays with `capacity` elements: references, counts and
- * children. Only a root can have less than the full capacity, so that a tree of a few pages stays small.
+ * An inner node. `keys` is followed by three more arrays with `capacity` elements: references, item counts
+ * and ::bzd_child records. Only a root can have less than the full capacity, so that a tree of a few pages
+ * stays small.
  */
 struct bzd_node {
     struct bzd_head head;

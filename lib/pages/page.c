@@ -74,7 +74,10 @@ uint64_t bzd_page_bytes_with(const struct bzd_page *page, unsigned index, unsign
 }
 
 unsigned bzd_page_count_blobs(const struct bzd_page *page) {
-    /* Each blob makes the sum of the size bytes exceed the bodies by the same amount. */
+    /*
+     * A blob has the size byte 255, but only a stub as its body. So the sum of the size bytes exceeds the
+     * size of the bodies by a fixed amount for each blob.
+     */
     const size_t bodies = (size_t)(page->bytes + page->head.size - bzd_page_bodies(page));
     return (unsigned)(sum_of(bzd_page_sizes(page), page->head.count) - bodies) /
            (BZD_BLOB_MARK - BZD_STUB_SIZE);
@@ -191,13 +194,16 @@ static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigne
     const uint8_t *rest = removed == 1   ? body + bzd_body_size(sizes[index])
                           : removed == 0 ? body
                                          : bzd_page_body(old, index + removed);
-    /* Three ranges move: from the tags after the change, from the sizes after it, and the bodies after it. */
+    /*
+     * Three byte ranges have to move. They begin at the first tag, the first size byte and the first body
+     * after the changed items.
+     */
     const size_t more = (size_t)added - removed, tags_size = tags * (count - removed);
     const size_t sizes_at = (count + more) * tags + index + added,
                  at = (size_t)(body - from) + more * (tags + 1);
     const size_t rest_at = at + (added ? bzd_body_size(cell->size) : 0);
     const size_t rest_size = (size_t)(from + old->head.size - rest), size = rest_at + rest_size;
-    if (tags > 0) /* A search by hash has loaded little of the page. */
+    if (tags > 0) /* A search by hash has brought little of the page into the cache. */
         bzd_page_prefetch(old);
     struct bzd_page *page = block_for(home, ref, old, size);
     if (page == NULL)
@@ -291,8 +297,9 @@ bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bz
 }
 
 /**
- * Overwrites the blob of an item if nothing else owns it, and if the new item needs a block of the same size
- * and has no part in the blob. Returns false otherwise.
+ * Writes a new item over the blob of the item at `index`. Returns false, and changes nothing, if the blob is
+ * shared or an alias, if the new item needs a block of another size, or if one of its parts points into the
+ * blob.
  */
 static bool overwrite_blob(struct bzd_heap *heap, struct bzd_page *page, unsigned index,
                            const struct bzd_item *item) {

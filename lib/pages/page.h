@@ -18,7 +18,9 @@ struct bzd_item {
     uint32_t hash;       /**< used in a hashed tree; its lowest byte is the tag */
     uint32_t room;       /**< extra bytes for later items, if this is the first item of its tree */
     int64_t deadline_ms; /**< 0 if there is none */
-    /** If this is set, the item has no parts, and bzd_page_put() takes over the blob with this stub instead.
+    /**
+     * If this is not NULL, the item is an existing blob and `parts` is unused. bzd_page_put() then takes over
+     * the reference in this stub.
      */
     const uint8_t *stub;
 };
@@ -43,8 +45,8 @@ struct bzd_home {
 };
 
 /**
- * Returns the bytes of an item, in its page or in its blob. Only the front of an alias can be read there; the
- * type that makes aliases finds the other bytes with bzd_blob_rest().
+ * Returns the bytes of an item, which are in its page or in its blob. For an alias (layout.h), only the first
+ * BZD_FRONT_SIZE bytes of the result are valid, and bzd_blob_rest() locates the others.
  */
 static inline struct bzd_slice bzd_cell_bytes(const struct bzd_heap *heap, const uint8_t *body,
                                               uint8_t size) {
@@ -106,8 +108,8 @@ static inline size_t bzd_page_weight(const struct bzd_page *page, size_t blob_we
 blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, bool replaces,
                             const struct bzd_item *item);
 /**
- * Replaces the first bytes of an item in a blob with a front that is at most 8 bytes longer, and copies
- * nothing else. Returns false if there is no memory.
+ * Replaces the first `old_front_size` bytes of an item in a blob with `front`, which may be at most 8 bytes
+ * longer. The rest of the item is not copied. Returns false if there is no memory.
  */
 bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigned index,
                             size_t old_front_size, struct bzd_slice front);

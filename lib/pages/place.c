@@ -256,7 +256,7 @@ static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *
     return search_children(heap, node, low, high, bound);
 }
 
-/** Returns the bytes of the bodies of items, whose number is a power of two. */
+/** Returns the total size of the bodies of `count` items. `count` must be a power of two. */
 static inline size_t bytes_of_bodies(const uint8_t *sizes, unsigned count, bool has_blobs) {
     const uint64_t even = UINT64_C(0x00FF00FF00FF00FF);
     uint64_t sums = 0;
@@ -327,8 +327,8 @@ __attribute__((cold)) uint64_t bzd_tree_count_before(const struct bzd_tree *tree
 /* -- From a place ------------------------------------------------------------------------------------ */
 
 /**
- * Returns the depth below the last node on the path that has another child in this direction, or 0 if there
- * is no such node.
+ * Finds the deepest node on the path that has another child in the given direction. Returns that node's level
+ * plus 1, or 0 if there is no such node.
  */
 static unsigned depth_of_fork(const struct bzd_place *place, bool backwards) {
     unsigned depth = place->depth;
@@ -352,8 +352,8 @@ uint64_t bzd_place_rank(const struct bzd_place *place) {
 
 bool bzd_place_is_shared(const struct bzd_place *place) {
     /*
-     * The check goes from the root down, because a thread that copies a node retains its children before it
-     * releases the node.
+     * The check goes from the root down. A thread that copies a node increments the reference counts of the
+     * children before it decrements that of the node, so a check from the bottom up could miss both.
      */
     for (unsigned level = 0; level < place->depth; level++)
         if (bzd_head_is_shared(&place->nodes[level]->head))
@@ -389,7 +389,10 @@ bool bzd_place_find(struct bzd_place *place, const struct bzd_item *name, bool b
     const struct bzd_slice bytes = name->parts[1];
     const size_t size = name->parts[0].size + bytes.size;
     const uint8_t size_byte = size < BZD_BLOB_MARK ? (uint8_t)size : BZD_BLOB_MARK;
-    /* Numbered names differ at their end, and encoded integers at their beginning. */
+    /*
+     * One byte is compared first, to reject most items quickly. It is the last byte of a text, because names
+     * like `job:17` differ at their end, and the first byte of an encoded integer.
+     */
     const bool has_probe = size - 1 < BZD_BLOB_MARK - 1 && bytes.size == size;
     const size_t probe = bzd_item_is_integer(bytes) ? 0 : size - 1;
     const uint8_t probed = has_probe ? ((const uint8_t *)bytes.data)[probe] : 0;

@@ -61,7 +61,8 @@ static inline bool bzd_tree_is_intset(const struct bzd_tree *tree) {
 }
 
 /*
- * For a tree or a subtree, these return the number of items, the memory, and a lower bound of the deadlines.
+ * For a tree or a subtree, these functions return the number of items, the memory in bytes, and a lower bound
+ * of the items' deadlines.
  */
 uint64_t bzd_tree_count(const struct bzd_heap *heap, bzd_ref root);
 uint64_t bzd_tree_bytes(const struct bzd_heap *heap, bzd_ref root);
@@ -78,9 +79,12 @@ bool bzd_tree_is_compact(const struct bzd_tree *tree);
 /** Returns the same as bzd_tree_due_ms(), except that a tree of a single page is read to get the exact time.
  */
 int64_t bzd_tree_earliest_ms(const struct bzd_tree *tree);
-/** Returns the earliest deadline after `after_ms`, or ::BZD_NEVER. It reads the pages with earlier ones. */
+/**
+ * Returns the earliest deadline after `after_ms`, or ::BZD_NEVER. It has to read each page that has a
+ * deadline at or before `after_ms`.
+ */
 int64_t bzd_tree_earliest_after_ms(const struct bzd_tree *tree, int64_t after_ms);
-/** Counts the items whose deadline has come. It reads only the pages that are due. */
+/** Counts the items that have expired at `now_ms`. It reads only the pages that may contain such items. */
 uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms);
 
 static inline bool bzd_is_past(int64_t deadline_ms, int64_t now_ms) {
@@ -91,7 +95,9 @@ static inline bool bzd_is_past(int64_t deadline_ms, int64_t now_ms) {
 void bzd_place_at_rank(struct bzd_place *place, const struct bzd_tree *tree, uint64_t rank);
 /** Moves to the beginning of the page to which a hash belongs. */
 void bzd_place_at_hash(struct bzd_place *place, const struct bzd_tree *tree, uint32_t hash);
-/** Moves to the beginning of the first page that is due. Returns false if no page is. */
+/**
+ * Moves to the beginning of the first page that may contain an expired item. Returns false if there is none.
+ */
 bool bzd_place_at_due(struct bzd_place *place, const struct bzd_tree *tree, int64_t now_ms);
 
 /** The path to an item. After a change to the tree, it may lead to another item or to none. */
@@ -128,20 +134,20 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
 uint64_t bzd_tree_count_before(const struct bzd_tree *tree, const struct bzd_bound *bound);
 
 /**
- * Moves to the page's first item from `index` on that has the tag of a hash, and returns false if there is
- * none. In a compact tree the search continues in the earlier pages.
+ * Moves to the first item at or after `index` in the current page whose tag equals the lowest byte of `hash`.
+ * Returns false if there is none. In a compact tree the search continues in the earlier pages.
  */
 bool bzd_place_match(struct bzd_place *place, unsigned index, uint32_t hash);
 /**
- * Moves to the nearest item in one direction that equals a name of bzd_item_of_name(), beginning with the
- * place's own item. It looks at no more than `*left` items, and subtracts their number. Returns false if it
- * finds none.
+ * Moves forwards or backwards to the nearest item that equals `name`, beginning with the current item. `name`
+ * was encoded by bzd_item_of_name(). It examines at most `*left` items, and subtracts the number examined
+ * from `*left`. Returns false if it finds no match.
  */
 bool bzd_place_find(struct bzd_place *place, const struct bzd_item *name, bool backwards, uint64_t *left);
 /** Returns the smallest hash of the next page, or 0 if this is the last page. */
 uint64_t bzd_place_next_hash(const struct bzd_place *place);
 
-/** Returns true if the parent of the page shows that the range of the page begins at this hash. */
+/** Returns true if the page's parent node records `hash` as the lowest hash of the page's range. */
 static inline bool bzd_place_page_begins_at(const struct bzd_place *place, uint32_t hash) {
     const unsigned slot = place->depth > 0 ? place->slots[place->depth - 1] : 0;
     return slot > 0 && place->nodes[place->depth - 1]->keys[slot] == hash;

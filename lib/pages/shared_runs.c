@@ -1,7 +1,7 @@
 /**
- * Both trees are opened level by level from their roots. A block that appears on both sides is a run, and is
- * not opened. The highest blocks are opened first, so that a shared subtree is found even if the two trees
- * have different heights.
+ * Both trees are expanded level by level from their roots. A block that appears in both trees is a shared
+ * run, and is not expanded. The highest blocks are expanded first, so that a shared subtree is found even if
+ * the two trees have different heights.
  */
 #include "pages/shared_runs.h"
 
@@ -47,7 +47,9 @@ static blitzdb_status add_children(struct bzd_buffer *blocks, const struct bzd_h
     return status;
 }
 
-/** Turns the shared blocks into runs. Of the others it opens those of this height, and keeps the lower ones.
+/**
+ * Turns the blocks that both trees share into runs. Of the other blocks, it replaces those of this `height`
+ * by their children, and keeps the lower ones for a later round.
  */
 static blitzdb_status descend(struct bzd_buffer *blocks, const struct bzd_heap *heap, uint32_t height,
                               struct bzd_buffer *runs) {

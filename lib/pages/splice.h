@@ -8,8 +8,8 @@
 #include "pages/page.h"
 
 /**
- * Inserts items without deadlines before the one at `index`, and moves the page. Returns false, and changes
- * nothing, if there is no memory.
+ * Inserts items without deadlines before the item at `index`. The page moves to a new block, which `*ref`
+ * receives. Returns false, and changes nothing, if there is no memory.
  */
 bool bzd_page_insert_many(struct bzd_home home, bzd_ref *ref, unsigned index, const struct bzd_item *items,
                           unsigned count);

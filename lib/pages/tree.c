@@ -332,6 +332,6 @@ bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms) {
     if (!bzd_place_at_due(&place, tree, now_ms))
         return false;
     if (place.depth == 0 && bzd_tree_count_expired(tree, now_ms) == 0)
-        return false; /* A single page has no node that remembers when it is due. */
+        return false; /* A root page has no parent that records its earliest deadline. */
     return bzd_tree_own(tree, &place) == BLITZDB_OK && expire_page(tree, &place, now_ms);
 }

@@ -24,8 +24,9 @@ blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place);
  */
 blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item);
 /**
- * Replaces an item with one that has the same key. The page may move, so other places can no longer be read.
- * Unless the shape starts compact, they can still be used for a change. It may return NO_MEMORY.
+ * Replaces an item with an item that has the same key. The page may move, so other places in the tree can no
+ * longer be used for reading. They can still be passed to functions that change the tree, unless the tree's
+ * shape has `starts_compact`. It may return NO_MEMORY.
  */
 blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item);
 /**
@@ -40,29 +41,29 @@ blitzdb_status bzd_tree_change_deadline(struct bzd_tree *tree, struct bzd_place 
  */
 blitzdb_status bzd_tree_remove(struct bzd_tree *tree, struct bzd_place *place);
 /**
- * Removes `count` items from a rank on, whole subtrees at once. After NO_MEMORY some of the items may be
- * gone, unless `count` is 1.
+ * Removes `count` items, beginning at `rank`. Whole subtrees are removed at once. After NO_MEMORY some of the
+ * items may be gone, unless `count` is 1.
  */
 blitzdb_status bzd_tree_cut(struct bzd_tree *tree, uint64_t rank, uint64_t count);
 /** Turns a compact tree into an ordinary hashed one. If memory runs out, the tree stays compact. */
 void bzd_tree_rehash(struct bzd_tree *tree);
-/** Removes the expired items of one page that is due. Returns true if another call may find more. */
+/** Removes the expired items of one page. Returns true if another call may find more. */
 bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms);
 
 /**
- * Passes to `see` the items of a hashed tree that another tree of the same shape also has. It stops when
- * `see` returns a value other than 0, and returns that value. Neither tree may be empty or have several
- * compact pages. It reads all of both trees.
+ * Passes to `see` each item that two hashed trees of the same shape have in common. It stops when `see`
+ * returns a value other than 0, and returns that value. Neither tree may be empty, or be compact with more
+ * than one page. It reads both trees completely.
  */
 int bzd_tree_show_common(const struct bzd_tree *tree, const struct bzd_tree *other,
                          int (*see)(void *user, struct bzd_slice item), void *user);
 
-/** One call stops moving the blobs of a page once it has moved this many bytes. */
+/** bzd_tree_tidy() stops moving the blobs of a page once it has moved this many bytes. */
 enum { BZD_TIDY_BYTES = 128 * 1024 };
 /**
- * Moves the page that holds the item at `*rank`, which must exist, with its blobs and the nodes above it. A
- * block moves only if it is not shared and bzd_arena_should_move() says so. Returns the bytes moved, and
- * advances `*rank` to the next page.
+ * Defragments one page: it moves the page that holds the item at `*rank`, its blobs and the nodes above it to
+ * new memory. The item must exist. A block moves only if it is not shared and bzd_arena_should_move() returns
+ * true. Returns the bytes moved, and advances `*rank` to the next page.
  */
 size_t bzd_tree_tidy(struct bzd_tree *tree, uint64_t *rank);
 

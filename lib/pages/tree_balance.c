@@ -11,8 +11,9 @@ enum {
      */
     ONLY_PAGE_BYTES = 16 * 1024,
     /*
-     * Copying a page retains each of its blobs. A blob therefore counts as this many extra bytes, which
-     * leaves about 28 of them in PAGE_BYTES. Compact pages and the single page of a hashed tree are exempt.
+     * Copying a page increments the reference count of each of its blobs, which is slow. A blob therefore
+     * counts as this many extra bytes, which limits a page of PAGE_BYTES to about 28 blobs. Compact pages and
+     * the single page of a hashed tree are exempt.
      */
     BLOB_WEIGHT = 60,
 };
@@ -110,7 +111,10 @@ bool bzd_tree_clear_deadline_flag(const struct bzd_tree *tree, bzd_ref page_ref)
 
 /* -- Copying ----------------------------------------------------------------------------------------- */
 
-/** Loads all blocks first, because the cache misses of atomic increments do not overlap. */
+/**
+ * Increments the reference counts of blocks. It prefetches all of them first, because the cache misses of
+ * atomic increments do not overlap.
+ */
 static void retain_all(const struct bzd_heap *heap, const bzd_ref *refs, unsigned count) {
     for (unsigned i = 0; i < count; i++)
         bzd_prefetch(bzd_heap_at(heap, refs[i]));
@@ -171,8 +175,9 @@ bool bzd_tree_page_is_full(const struct bzd_tree *tree, const struct bzd_place *
 }
 
 /**
- * Returns a pseudo-random share of `whole` between a quarter and three quarters. Equal halves would all grow
- * in step, and would leave one size class after another half empty.
+ * Returns a pseudo-random share of `whole` between a quarter and three quarters. After even splits, all pages
+ * would grow at the same pace and pass through the allocator's size classes together, leaving each class half
+ * empty behind them.
  */
 static uint64_t uneven_half(const struct bzd_place *place, uint64_t whole) {
     uint64_t dice = (bzd_place_rank(place) + 1) * UINT64_C(0x9E3779B97F4A7C15) >> 56;
@@ -180,8 +185,8 @@ static uint64_t uneven_half(const struct bzd_place *place, uint64_t whole) {
 }
 
 /**
- * Returns how many of `count` items stay in the first half. A tree that grows at one end leaves full blocks
- * behind.
+ * Returns how many of `count` items stay in the first half of a split. For an insert at either end of the
+ * tree, only one item is split off, so that a tree that grows at one end has full blocks.
  */
 static unsigned split_point(const struct bzd_tree *tree, const struct bzd_place *place, unsigned count) {
     uint64_t rank = bzd_place_rank(place);
@@ -190,7 +195,10 @@ static unsigned split_point(const struct bzd_tree *tree, const struct bzd_place 
     return rank == 0 ? 1 : count - 1;
 }
 
-/** Chooses a border, moves the items whose hash is below it to the front, and returns their number. */
+/**
+ * Chooses the hash at which to split a page, and stores it in `border_out`. It moves the cells with lower
+ * hashes to the front, and returns their number.
+ */
 static unsigned part_by_hash(const struct bzd_tree *tree, const struct bzd_place *place,
                              struct bzd_cell *cells, uint64_t *border_out) {
     const struct bzd_heap *heap = place->heap;

@@ -48,8 +48,8 @@ bool bzd_tree_page_is_full(const struct bzd_tree *tree, const struct bzd_place *
  */
 bool bzd_tree_split(struct bzd_tree *tree, struct bzd_place *place);
 /**
- * Merges the block at a level with a neighbour if both are small, and continues upwards. Lack of memory is
- * harmless.
+ * Merges the block at a level with a neighbour if both are small, and continues upwards. If memory runs out,
+ * the blocks stay unmerged, which is harmless.
  */
 void bzd_tree_merge(struct bzd_tree *tree, const struct bzd_place *place, unsigned level);
 

@@ -20,7 +20,7 @@ bool bzd_tree_owns_range(const struct bzd_tree *tree, uint64_t rank, uint64_t co
 blitzdb_status bzd_tree_filter(struct bzd_tree *tree,
                                bool (*is_removed)(const void *user, struct bzd_slice item), const void *user);
 
-/** Does bzd_page_move_item() at a place whose path is not shared, and updates the keys of the nodes. */
+/** Calls bzd_page_move_item() at a place whose path is not shared, and updates the keys of the nodes. */
 void bzd_tree_move_in_page(struct bzd_tree *tree, const struct bzd_place *place, unsigned to,
                            struct bzd_slice front);
 

@@ -28,9 +28,12 @@ static unsigned page_flags(const struct load *load) {
            (load->source->is_compact ? BZD_IS_COMPACT : 0u);
 }
 
-/** Fetches the items of the next page and returns their number. Items with the same hash must share a page,
- * so the number is 0 if more than a page of them follow. A root takes as many items as single inserts would
- * put there. Other pages end before the item that would fill them, so that the next insert need not split. */
+/**
+ * Fetches the items of the next page and returns their number. Items with the same hash must share a page, so
+ * the result is 0 if they do not fit into one page. A root page takes as many items as single inserts would
+ * put there. Any other page ends before the item that would fill it, so that the next insert need not split
+ * it.
+ */
 static unsigned gather(const struct load *load, struct page_items *page) {
     const struct bzd_item_source *source = load->source;
     const bool is_by_hash = load->tree->shape->is_hashed && !source->is_compact;
@@ -70,8 +73,10 @@ static __attribute__((noinline)) struct subtree load_page(struct load *load) {
 
 static struct subtree load_subtree(struct load *load, unsigned levels);
 
-/** Makes a node whose first child is given, and fills it with subtrees that have as many `levels` of nodes as
- * that child. A failure releases the child. */
+/**
+ * Creates a node with `first` as its first child, and fills it with further subtrees that each have `levels`
+ * levels of nodes, as `first` has. After a failure, `first` is freed.
+ */
 static struct subtree load_node(struct load *load, struct subtree first, unsigned levels) {
     struct subtree parent = {.hash_min = first.hash_min};
     struct bzd_node *node =

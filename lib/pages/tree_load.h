@@ -18,8 +18,8 @@ struct bzd_item_source {
     struct bzd_item (*at)(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]);
     const void *user;
     /**
-     * Moves to the place of an item in a tree that is neither empty nor hashed. Returns how many items from
-     * that one on belong there, or 0 if there is no memory.
+     * Finds the insert position of item `index` in a tree that is neither empty nor hashed. Returns how many
+     * consecutive items, beginning with that item, belong at this position, or 0 if there is no memory.
      */
     size_t (*seek)(const void *user, size_t index, struct bzd_place *place_out);
 };

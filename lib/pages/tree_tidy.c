@@ -1,4 +1,6 @@
-/** Moves the blocks of a tree out of memory that their arena wants to give back. */
+/**
+ * Defragments a tree, by moving its blocks out of the regions that their arena wants to return to the system.
+ */
 #include "pages/tree.h"
 #include "pages/tree_balance.h"
 
@@ -7,7 +9,8 @@ static bool should_move(struct bzd_heap *heap, bzd_ref ref, size_t size) {
 }
 
 /**
- * Moves an unshared block if that helps its arena, and returns the bytes moved. Lack of memory is harmless.
+ * Moves an unshared block if its arena asks for that, and returns the bytes moved. If memory runs out, the
+ * block stays where it is.
  */
 static size_t move_block(struct bzd_heap *heap, bzd_ref *link, size_t size) {
     const bzd_ref old = *link;
