@@ -150,7 +150,7 @@ static blitzdb_status stage_windows(const struct field_update *update, const bli
         status = bzd_differences_find(&patches, update->string, window, BZD_DIFFERENCES_GAP);
     }
     if (status == BLITZDB_OK &&
-        patches.size == 0) /* changes that cancel out are still a write for watchers */
+        patches.size == 0) /* WATCH must see a write even if the changes cancel out. */
         status =
             bzd_patch_stage(bzd_call_txn(inside), txn_key, (struct bzd_patch){0, {update->string.data, 1}});
     else if (status == BLITZDB_OK)

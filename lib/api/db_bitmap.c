@@ -171,14 +171,16 @@ static blitzdb_status read_sources(const struct bzd_call *call, const blitzdb *i
 }
 
 /**
- * Lists the blocks in which a result differs from the old one of the same size. Returns CONDITION_FAILED if
- * that is more than a quarter of them, or NO_MEMORY.
+ * Lists the 256-byte blocks in which `result` differs from the old string, which has the same size. Returns
+ * CONDITION_FAILED if more than a quarter of the blocks differ. It can also return NO_MEMORY.
  */
 static blitzdb_status find_changed_blocks(struct bzd_buffer *patches, const uint8_t *old,
                                           struct bzd_slice result) {
     enum { BLOCK_SIZE = 256 };
     const uint8_t *bytes = result.data;
-    /* The first byte is always written, because an equal result is still a write for watchers. */
+    /*
+     * The first byte is always written, so that WATCH sees a write even if the result equals the old string.
+     */
     struct bzd_patch patch = {0, {bytes, 1}};
     for (size_t left = result.size / 4 / BLOCK_SIZE; left > 0; left--) {
         if (bzd_buffer_append(patches, &patch, sizeof patch) != BLITZDB_OK)

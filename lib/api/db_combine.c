@@ -31,8 +31,8 @@ struct combining {
     size_t skipped; /**< the search for the current member skips this many sources */
     struct bzd_value *result;
     struct bzd_members members; /**< the members that are to be added to `result` */
-    struct bzd_members table;   /**< a hash table of the sources from the second up to `last_in_table` */
-    size_t last_in_table;       /**< The trees of the later sources are searched instead. */
+    struct bzd_members table;   /**< a hash table of the members of sources 1 to `last_in_table` */
+    size_t last_in_table;       /**< Sources after this index are searched in their own trees. */
     uint64_t length;
 };
 
@@ -88,7 +88,10 @@ static int sift(void *user, const blitzdb_element *element) {
     double score = or_zero(score_in(job, job->sources, element));
     for (size_t i = job->skipped; i < job->count; i++) {
         struct bzd_found found;
-        /* After the table, the largest source is the likeliest to end the search of a difference. */
+        /*
+         * For a difference, the sources that are not in the table are searched largest first, because the
+         * largest is the likeliest to contain the member.
+         */
         const bool is_reversed = job->options.kind == BLITZDB_DIFFERENCE && i > job->last_in_table;
         const size_t index = is_reversed ? job->count - (i - job->last_in_table) : i;
         const blitzdb_element *other = find_in(job, index, bzd_element_name(element), &found);
@@ -109,8 +112,9 @@ static int show_all(const struct bzd_value *value, blitzdb_element_fn see, void 
 }
 
 /**
- * Sifts the first source. If only a limited count is wanted, it takes the members of a sorted set in
- * scattered runs, because the common members often have similar scores, and may all come late.
+ * Calls sift() for each member of the first source. If the caller wants only a count up to a limit, a sorted
+ * set is visited in scattered runs instead of in order. The common members often have similar scores, so in
+ * score order they might all come last.
  */
 static int sift_all(struct combining *job) {
     const struct bzd_value *value = job->sources->value;
@@ -169,8 +173,10 @@ static bool has_hash_order(const struct bzd_value *set) {
     return !bzd_tree_is_compact(set->trees) || bzd_node_at(set->trees->home.heap, set->trees->root) == NULL;
 }
 
-/** Returns true if reading the whole second source is cheaper than searching it for each member of the
- * first. */
+/**
+ * Returns true if an intersection should compare its first two sets page by page. That is cheaper than
+ * looking up each member of the first set, unless the second set is much larger.
+ */
 static bool goes_by_pages(const struct combining *job) {
     enum { READS_FOR_SEARCH = 8 };
     return job->options.kind == BLITZDB_INTERSECTION && job->count > 1 && !has_scores(job->result) &&
@@ -178,14 +184,20 @@ static bool goes_by_pages(const struct combining *job) {
            has_hash_order(job->sources[0].value) && has_hash_order(job->sources[1].value);
 }
 
-/** Returns true if a difference of more than two sources subtracts this one from a much larger one. */
+/**
+ * Returns true if the operation is a difference of more than two sources, and the source at `index` is much
+ * smaller than the first.
+ */
 static bool is_small_subtrahend(const struct combining *job, size_t index) {
     enum { SMALL_SHARE = 4 };
     return job->options.kind == BLITZDB_DIFFERENCE && job->count > 2 &&
            bzd_value_count(job->sources[index].value) < bzd_value_count(job->sources->value) / SMALL_SHARE;
 }
 
-/** From the third source on, the table takes only members of the first source, which limits its size. */
+/**
+ * Adds a member to the table. Members of the third and later sources are added only if the first source has
+ * them too, which limits the table's size.
+ */
 static int put_in_table(void *user, const blitzdb_element *element) {
     struct combining *job = user;
     struct bzd_found found;
@@ -196,8 +208,9 @@ static int put_in_table(void *user, const blitzdb_element *element) {
 }
 
 /**
- * Returns true if a source is cheaper to read once than to search for each member of the first source. A
- * difference need not know which source has a member, so one table serves for all its small sources.
+ * Returns true if it is cheaper to read a source into the hash table than to search it for each member of the
+ * first source. A difference need not know which source has a member, so all its small sources share the
+ * table.
  */
 static bool belongs_in_table(const struct combining *job, size_t index) {
     enum { PUTS_FOR_SEARCH = 3 };

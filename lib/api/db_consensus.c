@@ -7,8 +7,10 @@ static blitzdb_status enter_consensus(const blitzdb *db) {
     return status == BLITZDB_OK && !db->core->uses_consensus ? BLITZDB_UNSUPPORTED : status;
 }
 
-/** Begins an exclusive call. After BLITZDB_OK, no other thread applies, proposes or changes the role until
- * leave(). */
+/**
+ * Begins an exclusive call. After BLITZDB_OK, no other thread can apply frames, propose or change the role
+ * until the caller calls leave().
+ */
 static __attribute__((noinline)) blitzdb_status enter_alone(const blitzdb *db) {
     blitzdb_status status = enter_consensus(db);
     return status == BLITZDB_OK && atomic_exchange(&db->core->replica.is_busy, true) ? BLITZDB_BUSY : status;
@@ -106,9 +108,9 @@ struct window {
 };
 
 /**
- * Begins the snapshot window, which is the part of the log that must be replayed after the snapshot. A frame
- * that is being applied will be replayed from its start, which is safe only for records that depend on no
- * other key.
+ * Opens the snapshot window, which is the part of the log that must be replayed on top of the snapshot. A
+ * frame that is being applied right now will be replayed from its start. That is safe only if none of its
+ * records depends on another key, so otherwise this returns BUSY.
  */
 static blitzdb_status open_window(void *user, uint64_t *position_out) {
     struct window *window = user;

@@ -93,7 +93,7 @@ blitzdb_status blitzdb_increment_decimal(blitzdb *db, const void *key, size_t ke
     return status == BLITZDB_OK ? bzd_call_submit(&call, db) : status;
 }
 
-/** The request's only element has the name of the field, and the delta as its value. */
+/** Increments a hash field. The request's only element holds the field's name, and the delta as its value. */
 static blitzdb_status run_on_field(struct bzd_editing *editing, const struct bzd_request *request) {
     const blitzdb_element *field = request->elements;
     struct bzd_found found;

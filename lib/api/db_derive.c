@@ -57,8 +57,10 @@ static void deinit(struct derivation *job) {
         bzd_heap_collect_bytes(&core->store.heap, made_bytes);
 }
 
-/** Takes new read views of the sources. `inside` is a handle of a section or transaction that has locked
- * them. */
+/**
+ * Takes new read views of the sources, and clears `is_made` if a source has changed. `inside` is the handle
+ * of a section or transaction that has locked the sources.
+ */
 static blitzdb_status freeze(struct derivation *job, const blitzdb *inside) {
     for (size_t i = 0; i < job->count; i++) {
         const blitzdb_key *key = &job->keys[i];
@@ -159,8 +161,9 @@ static blitzdb_status make_unlocked_and_store(struct derivation *job) {
 }
 
 /**
- * Works like make_unlocked_and_store() in an optimistic transaction, which pauses meanwhile. The transaction
- * takes over the parts, because it may still be rolled back.
+ * Works like make_unlocked_and_store() in an optimistic transaction, which gives up its locks during the
+ * computation. A large result is logged in advance, in parts. The transaction takes ownership of these parts,
+ * because it may still be rolled back.
  */
 static blitzdb_status make_paused(struct derivation *job, bool stores) {
     struct bzd_section *section = job->db->section;
@@ -179,7 +182,7 @@ static blitzdb_status make_paused(struct derivation *job, bool stores) {
     status = resumed != BLITZDB_OK ? resumed : status;
     if (status == BLITZDB_OK && stores)
         status = store(job, job->db);
-    if (status != BLITZDB_OK || parts->unused != 0) /* No record of the transaction uses them. */
+    if (status != BLITZDB_OK || parts->unused != 0) /* No record of the transaction refers to the parts. */
         logged.number = 0;
     (void)bzd_buffer_append(&section->adopted, &logged, sizeof logged);
     return status;
@@ -194,7 +197,10 @@ static blitzdb_status make_and_store(struct derivation *job) {
             return status;
         if (job->db->section != NULL || !bzd_large_change_retries(job->db->core, attempts))
             break;
-        /* The program holds back other writers only from now on, so the read views are renewed. */
+        /*
+         * The program's callback (blitzdb/large_change.h) delays other writers only from now on. The sources
+         * may have changed again before that, so new read views are taken.
+         */
         status = locked(job, BLITZDB_SECTION_READS, freeze);
         if (status != BLITZDB_OK)
             return status;

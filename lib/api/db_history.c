@@ -36,7 +36,7 @@ blitzdb_status blitzdb_history_stats(blitzdb *db, int64_t *since_ms_out, uint64_
 /** The arguments of a listing, or of a restore if `out_path` is set. */
 struct request {
     const char *path, *out_path;
-    blitzdb_history_point *first, *last; /**< Both are the point of a restore. */
+    blitzdb_history_point *first, *last; /**< For a restore, both point to the point to restore. */
 };
 
 static bool is_path(const char *path) {

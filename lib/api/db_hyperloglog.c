@@ -43,7 +43,10 @@ static blitzdb_status stage(const struct hll_write *write) {
     struct bzd_slice stored = bzd_txn_key_string(write->txn_key);
     if (wanted.size < stored.size)
         return bzd_txn_set(txn, write->txn_key, wanted, write->txn_key->now.expire_at_ms);
-    /* A run that was inserted has moved all later bytes, so those are written without a comparison. */
+    /*
+     * A sparse HyperLogLog that has grown has shifted all bytes after the inserted run, so those bytes are
+     * written without being compared.
+     */
     if (wanted.size > stored.size && stored.size > 0)
         stored.size = bzd_differences_skip(stored.data, wanted.data, BZD_HLL_HEAD_SIZE, stored.size);
     struct bzd_buffer patches = {.env = &txn->core->env};
@@ -90,7 +93,7 @@ static blitzdb_status submit(struct bzd_call call, blitzdb *db, blitzdb_status (
     return bzd_call_submit(&call, db);
 }
 
-/** Borrows the HyperLogLog of the target. After NOT_FOUND it is empty. */
+/** Decodes the target's HyperLogLog into `write->hll`. After NOT_FOUND, `write->hll` is empty. */
 static blitzdb_status load_target(struct hll_write *write) {
     const struct bzd_slice string = bzd_txn_key_string(write->txn_key);
     blitzdb_status status = bzd_txn_key_string_status(write->txn_key);
@@ -151,7 +154,7 @@ static blitzdb_status merge_sources(struct hll_write *write) {
         !bzd_slice_equal(bzd_txn_key_string(write->txn_key), bzd_slice_of(write->hll.bytes, write->hll.size));
     if (write->has_changed)
         return BLITZDB_OK;
-    /* A merge that adds nothing is still a write for watchers, as in Redis. */
+    /* WATCH must see a write even if the merge adds nothing, as in Redis. */
     return bzd_patch_stage(bzd_call_txn(write->inside), write->txn_key,
                            (struct bzd_patch){0, {write->hll.bytes, 1}});
 }
@@ -186,7 +189,10 @@ blitzdb_status blitzdb_hyperloglog_make_dense(blitzdb *db, const void *key, size
 
 /* -- Counting ---------------------------------------------------------------------------------------- */
 
-/** Stores the cached estimate, which is negative if it is stale, in an int64_t. */
+/**
+ * Stores the cached estimate in the int64_t at `estimate_out`. The estimate is negative if the cache is
+ * stale.
+ */
 static blitzdb_status read_cached(void *estimate_out, struct bzd_slice string) {
     blitzdb_status status = bzd_hll_check(string.data, string.size);
     if (status == BLITZDB_OK)

@@ -36,8 +36,10 @@ static blitzdb_status add_hidden(const blitzdb *db, const blitzdb_index *given, 
     return status;
 }
 
-/** Builds a hidden index. Every shard is locked before and after the call. Outside a section, the locks are
- * released during the build. */
+/**
+ * Builds an index that is not yet declared. The caller holds every shard lock. Outside a section, this
+ * unlocks the shards during the build, and locks them again before it returns.
+ */
 static blitzdb_status build(const blitzdb *db, struct bzd_index *index, blitzdb_error *error) {
     blitzdb_status status = BLITZDB_OK;
     if (db->section == NULL)

@@ -7,7 +7,10 @@
 
 #include "write/core.h"
 
-/** Removes and logs the aliases of an index in the handle's keyspace. The caller has locked every shard. */
+/**
+ * Removes the aliases of an index in the handle's keyspace, and logs each removal. The caller has locked
+ * every shard.
+ */
 blitzdb_status bzd_index_alias_remove_all(const blitzdb *db, const char *index, uint64_t *position_out);
 
 #endif

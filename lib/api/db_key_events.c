@@ -1,4 +1,4 @@
-/** Tells a program about keys that come to be, or that go without a call of their own. */
+/** Registers the callback that is told when a key is created, expires or is evicted. */
 #include "store/key_events.h"
 
 #include "write/section.h"

@@ -156,7 +156,10 @@ blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first, unsigned seco
     return bzd_unlock_all(db, status, position);
 }
 
-/** Removing an absent attachment logs nothing, because the record would raise the format of the directory. */
+/**
+ * Removing an absent attachment logs nothing, because an ATTACH record would needlessly raise the format
+ * version of the database's directory.
+ */
 blitzdb_status bzd_attach(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out) {
     struct bzd_core *core = db->core;
     if (record->value.size == 0 && bzd_attachment_find(&core->store.attachments, record->key) == NULL)
@@ -250,19 +253,22 @@ blitzdb_status blitzdb_attachment_get(blitzdb *db, const char *name, void **valu
     return blitzdb_attachment_get_tail(db, name, 0, value_out, value_size_out);
 }
 
-/** Picks one of the live entries it is shown, each with the same chance. */
+/** The state of picking one unexpired entry uniformly at random from the entries that consider() is given. */
 struct draw {
     struct bzd_core *core;
     const struct bzd_shard *shard;
     int64_t now_ms;
     bool may_expire; /**< The shard has deadlines, and `now_ms` is set. */
     uint64_t dice, highest;
-    bzd_ref ref; /**< 0: none yet */
+    bzd_ref ref; /**< 0 until an entry has been picked */
 };
 
 static void consider(void *user, bzd_ref ref) {
     struct draw *draw = user;
-    /* This multiplicative generator gives each entry a rank, so most entries need not be read. */
+    /*
+     * Each entry gets a pseudo-random number, and the highest number wins. Only an entry that would take the
+     * lead has to be read to check its expiry.
+     */
     draw->dice *= UINT64_C(0xD1342543DE82EF95);
     if (draw->dice > draw->highest &&
         (!draw->may_expire ||
@@ -281,7 +287,10 @@ static blitzdb_status copy_key(struct draw *draw, void **key_out, size_t *key_si
     return hand_out(draw->core, entry.key, key_out, key_size_out);
 }
 
-/** Looks at buckets of a shard, from a random one on: at a few, or at all of them if `thorough`. */
+/**
+ * Picks a random key from a shard. It starts at a random bucket, and tries a few buckets, or all of them if
+ * `thorough` is set. Returns NOT_FOUND if they hold no unexpired key.
+ */
 static blitzdb_status draw_from(const blitzdb *db, uint32_t index, bool thorough, void **key_out,
                                 size_t *key_size_out) {
     enum { BUCKETS_TRIED = 4 };

@@ -11,7 +11,11 @@
 blitzdb_status bzd_lock_all(const blitzdb *db);
 /** Logs and applies an ATTACH record. */
 blitzdb_status bzd_attach(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out);
-/** Unlocks every shard and waits for the record's durability. */
+/**
+ * Ends a call that bzd_lock_all() began, and returns its status. Outside a section, it unlocks every shard.
+ * If `status` is OK and `position` is not 0, it waits until the log up to `position` is as durable as the
+ * handle requires.
+ */
 blitzdb_status bzd_unlock_all(const blitzdb *db, blitzdb_status status, uint64_t position);
 
 #endif

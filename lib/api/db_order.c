@@ -62,7 +62,7 @@ enum { FETCHED_AT_ONCE = 64 };
 /** Keys whose entries are looked up together, so that the cache misses overlap. */
 struct fetching {
     const struct bzd_store *store;
-    unsigned keyspace; /**< as stored */
+    unsigned keyspace; /**< the stored number of the keyspace */
     uint32_t flags;
     int64_t now_ms;
     struct bzd_key_walk walk;          /**< the walk that supplies the keys */
@@ -75,7 +75,10 @@ struct fetching {
 
 static void show_fetched(struct fetching *fetching) {
     const struct bzd_store *store = fetching->store;
-    /* Reading a key right after assembling it would stall the CPU behind earlier cache misses. */
+    /*
+     * Hashing a key right after copying it would stall the CPU behind earlier cache misses, so the keys are
+     * hashed in a separate pass.
+     */
     for (size_t i = 0; i < fetching->count; i++)
         fetching->probes[i].hash = bzd_store_hash(store, fetching->keyspace, fetching->keys[i]);
     for (struct bzd_probe *probe = fetching->probes; probe < fetching->probes + fetching->count; probe++)
@@ -132,8 +135,10 @@ static void walk_with_entries(const blitzdb *db, unsigned keyspace, uint32_t fla
     walk->status = fetching.walk.status;
 }
 
-/** Checks whether nothing in a keyspace can expire, and remembers if so. The caller has locked every
- * shard. */
+/**
+ * Returns true if nothing in a keyspace can expire, and then records that in `has_no_deadlines`. The caller
+ * has locked every shard.
+ */
 static bool proves_timeless(struct bzd_orders *orders, unsigned keyspace) {
     const struct bzd_store *store = orders->lock.store;
     for (uint32_t i = 0; i < store->shard_count; i++)
@@ -149,8 +154,9 @@ static bool has_sorted_tree(const struct bzd_orders *orders, unsigned keyspace) 
 }
 
 /**
- * Walks the order tree without reading entries, and returns false if that is not enough. A swap of keyspaces
- * does not lock the tree, so the lock of the first shard is taken to exclude a swap.
+ * Walks the tree of sorted keys without reading entries. Returns false, without walking, if the tree is not
+ * sorted yet, a key may expire, or the first shard's lock is busy. That lock is needed to exclude a swap of
+ * keyspaces, which does not lock the tree.
  */
 static bool walk_tree_alone(const blitzdb *db, struct bzd_key_walk *walk) {
     struct bzd_store *store = &db->core->store;

@@ -6,8 +6,9 @@
 struct piece {
     const struct bzd_type *type;
     uint64_t base;
-    uint64_t size;            /**< the size of a string afterwards */
-    struct bzd_slice changes; /**< the edits, or the ranges with their final 0 */
+    uint64_t size; /**< the size of a string afterwards */
+    /** the edits of a collection, or the byte ranges of a string and their final 0 */
+    struct bzd_slice changes;
 };
 
 static bool are_valid_ranges(const struct piece *piece) {
@@ -29,7 +30,7 @@ static bool decode(struct bzd_slice bytes, struct piece *piece_out) {
     return !cursor.failed && is_marked && piece_out->type != NULL && piece_out->size <= BLITZDB_SIZE_MAX;
 }
 
-/** Returns true if the key is what the earlier pieces have made of it. */
+/** Returns true if the key has the type and the size that the piece expects from the earlier pieces. */
 static bool has_base(const struct bzd_txn_key *txn_key, const struct piece *piece) {
     struct bzd_value value;
     if (!txn_key->present)

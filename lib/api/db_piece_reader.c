@@ -21,7 +21,7 @@ struct blitzdb_piece_reader {
     size_t piece_bytes;
     unsigned type;   /**< the type of the key when the pass began */
     bool is_reading; /**< The pass has more pieces. */
-    bool is_sound; /**< All pieces so far were made without a failure, so the next pass may build on them. */
+    bool is_sound;   /**< No piece has failed so far, so the next pass may send only differences. */
     /** 0 if the next piece replaces the key, and otherwise 1 plus the size that the key must already have. */
     uint64_t base;
     struct bzd_buffer piece;
@@ -133,7 +133,10 @@ static blitzdb_status begin_collection(blitzdb_piece_reader *reader) {
         bzd_value_release(&view.value);
         return BLITZDB_BUSY;
     }
-    /* Sending what is left takes less time than removing the rest. */
+    /*
+     * If more than half of the elements are gone, sending the remaining ones again is faster than sending the
+     * removals.
+     */
     if (bzd_value_count(&view.value) < reader->diff.count / 2)
         start_over(reader);
     return bzd_value_diff_begin(&reader->diff, &view.value);

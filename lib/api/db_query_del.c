@@ -35,7 +35,7 @@ static blitzdb_status delete_if_matching(struct bzd_execution *execution, blitzd
     query.offset = 0;
     query.total_out = &matches;
     query.cancel = NULL;
-    query.effort = UINT32_MAX; /* With an effort, the query does not wait for a new index to be built. */
+    query.effort = UINT32_MAX; /* If `effort` is set, the query does not wait for a new index to be built. */
     bool is_same = false;
     if (bzd_execution_begin(&again, inside, &query) == BLITZDB_OK) {
         is_same = again.view.index == execution->view.index;
@@ -49,7 +49,7 @@ static blitzdb_status delete_if_matching(struct bzd_execution *execution, blitzd
     return matches > 0 ? blitzdb_del(inside, key->data, key->size) : BLITZDB_NOT_FOUND;
 }
 
-/** Calls delete_if_matching() in a section, so that a busy key cannot change again. */
+/** Calls delete_if_matching() with all keys locked, so that a frequently written key cannot change again. */
 static blitzdb_status test_again(struct bzd_execution *execution, blitzdb *db, const blitzdb_bytes *key) {
     const blitzdb_section_options options = {sizeof options, .whole = 1, .kind = BLITZDB_SECTION_WRITES};
     blitzdb_section *section;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What the calls that read one key (db_read.c) and those that read many (db_read_many.c) share.
+ * @brief Helpers for the calls that read one key (db_read.c) or many keys (db_read_many.c).
  */
 #ifndef BZD_DB_READ_H
 #define BZD_DB_READ_H
@@ -9,7 +9,7 @@
 #include "types/plain.h"
 #include "write/spot.h"
 
-/** Shows an entry of a locked shard to a view callback. It may return NO_MEMORY. */
+/** Passes an entry of a locked shard to a view callback. It may return NO_MEMORY. */
 static inline blitzdb_status bzd_show_block(struct bzd_shard *shard, size_t index, const uint8_t *block,
                                             blitzdb_view_fn view, void *user) {
     struct bzd_entry entry;
@@ -31,7 +31,7 @@ static inline blitzdb_status bzd_copy_string(struct bzd_shard *shard, const uint
 blitzdb_status bzd_get_any(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,
                            size_t *value_size_out);
 
-/** Shows one key: it needs neither hashes nor a set of shards. */
+/** Implements blitzdb_view() for a single key, which needs no array of hashes and no set of shards. */
 blitzdb_status bzd_view_one(blitzdb *db, const void *key, size_t key_size, blitzdb_view_fn view, void *user);
 
 /** Checks a key and locks its shard; on failure nothing is locked. */

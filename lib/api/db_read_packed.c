@@ -7,11 +7,11 @@
 
 enum { KEYS_ON_STACK = 64 };
 
-/** Packed keys as blitzdb_view() wants them. */
+/** The pointers and sizes of packed keys, in the two arrays that blitzdb_view() takes. */
 struct key_list {
     const void **keys;
     size_t *sizes;
-    void *memory; /**< of both if they are many; NULL: they are below */
+    void *memory; /**< the allocation that holds both arrays, or NULL if the two arrays below are used */
     const void *few_keys[KEYS_ON_STACK];
     size_t few_sizes[KEYS_ON_STACK];
 };
@@ -32,7 +32,7 @@ static blitzdb_status key_list_init(struct key_list *list, const blitzdb_env *en
     return BLITZDB_OK;
 }
 
-/** Finds where each key begins; without bytes (all keys are empty) there is nothing to find. */
+/** Computes where each key begins. `at` may be NULL if all keys are empty. */
 static void key_list_fill(struct key_list *list, size_t count, const uint8_t *at, const uint32_t *sizes) {
     for (size_t i = 0; i < count; i++) {
         list->keys[i] = at;
@@ -42,11 +42,11 @@ static void key_list_fill(struct key_list *list, size_t count, const uint8_t *at
     }
 }
 
-/** Values being packed into a buffer of the caller. */
+/** The state of packing values into the caller's buffer. */
 struct packing {
     uint8_t *buffer;
     size_t room;
-    size_t size; /**< bytes that belong into the buffer; they do as long as there is room */
+    size_t size; /**< the total size of the values so far; they are copied only while it is within `room` */
     uint32_t *value_sizes;
 };
 

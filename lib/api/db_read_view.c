@@ -183,7 +183,10 @@ static int show(const blitzdb_read_view *view, struct bzd_entry entry, blitzdb_r
         shown.value_size = entry.value.size;
         return fn(user, &shown);
     }
-    /* The handle is an owner of its own, so that a write through it changes only its own copy. */
+    /*
+     * The handle takes its own reference to the collection, so a write through it changes only a private
+     * copy.
+     */
     bzd_keyless_init(&collection, view->core, view->view.now_ms);
     bzd_value_of_entry(&collection.value, collection.value.trees->home, &entry);
     bzd_value_retain(&collection.value);
@@ -205,7 +208,10 @@ static blitzdb_status show_block(const blitzdb_read_view *view, const uint8_t *b
     return status;
 }
 
-/** Shows the entries of a batch as long as the status is OK, and releases all of them. */
+/**
+ * Passes the entries of a batch to `fn` as long as the status is OK. It drops the references that the entries
+ * hold in any case.
+ */
 static blitzdb_status show_batch(const blitzdb_read_view *view, const struct bzd_buffer *batch,
                                  blitzdb_status status, blitzdb_read_view_fn fn, void *user) {
     for (size_t at = 0; at < batch->size; at += bzd_entry_block_size(batch->data + at)) {

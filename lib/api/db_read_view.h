@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What closing a database needs to know about its read views.
+ * @brief Closes the remaining read views of a database that is being closed.
  */
 #ifndef BZD_API_DB_READ_VIEW_H
 #define BZD_API_DB_READ_VIEW_H

@@ -4,8 +4,11 @@
 
 enum {
     FRAME_KEPT_BYTES = 2 << 20,
-    /* The expiry sweep lags behind the primary's time by this much. A write reads the clock before it is
-     * logged, a section reads it long before, and clocks can be set back. */
+    /*
+     * A replica removes expired keys this long after their deadline by the primary's clock, because a record
+     * that uses such a key may still arrive. A write reads the clock before it is logged, a section may read
+     * it long before, and clocks can be set back.
+     */
     SWEEP_DELAY_MS = 60000,
 };
 
@@ -75,8 +78,11 @@ static blitzdb_status take_group(struct bzd_core *core, const struct bzd_frame *
     if (frame->group.position != replica->position)
         return bzd_frame_end(frame) <= replica->position ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
     bzd_replica_find_needs(&core->store, &frame->group, &needs);
-    /* No snapshot may begin in the middle of a group that needs other keys. A running snapshot takes read
-     * views of the source keys of COPY records. */
+    /*
+     * A snapshot must not begin in the middle of a WAL group whose records depend on other keys. A snapshot
+     * that is already running needs a read view of each COPY record's source key. If it has no room for
+     * another, the group is refused with BUSY.
+     */
     replica->needs_other_keys = needs.needs_other_keys;
     bool gives_way = needs.copies && core->checkpoint.state == BZD_CHECKPOINT_RUNNING &&
                      !bzd_copy_sources_have_room(&core->checkpoint.copy_sources);
@@ -117,9 +123,11 @@ static blitzdb_status take_consensus_frame(struct bzd_core *core, const struct b
 
 /* -- Bytes ---------------------------------------------------------------------------------------------- */
 
-/** Decodes the next frame in place, or assembles it from several calls. Memory is allocated only for bytes
- * that have arrived, never for the size that a header claims. Returns NOT_FOUND when the bytes are used
- * up. */
+/**
+ * Decodes the next frame directly from `bytes`, or collects it in `arrived` if it spans several calls. Memory
+ * is allocated only for bytes that have arrived, never for the size that a header claims. Returns NOT_FOUND
+ * when the bytes are used up.
+ */
 static blitzdb_status next_frame(struct bzd_buffer *arrived, struct bzd_slice *bytes,
                                  struct bzd_frame *frame_out) {
     for (;;) {
@@ -175,8 +183,8 @@ static blitzdb_status enter_replica(const blitzdb *db) {
 }
 
 /**
- * Warns once about the highest keyspace that has keys but that no handle can select. It needs no lock,
- * because only the caller changes the map.
+ * Warns once about the highest keyspace that has keys but is beyond the configured number of keyspaces. It
+ * needs no lock, because only the calling thread changes the keyspace map.
  */
 static void warn_of_hidden_keys(struct bzd_core *core) {
     const struct bzd_store *store = &core->store;

@@ -106,7 +106,10 @@ blitzdb_status blitzdb_search_parse(blitzdb *db, const char *index, const char *
 
 /* -- Running ----------------------------------------------------------------------------------------- */
 
-/** Turns each column that has the name of the text's distance into a DISTANCE column. */
+/**
+ * Turns each column whose field is the name that the query text gives to the vector distance into a DISTANCE
+ * column.
+ */
 static blitzdb_status resolve_distance(blitzdb_query *query, blitzdb_search *search) {
     if (search->distance_name == NULL || query->columns == NULL)
         return BLITZDB_OK;

@@ -19,8 +19,8 @@ static struct bzd_txn_key *txn_key_at(const struct bzd_call *call, const blitzdb
 }
 
 /**
- * Stages the new values of all keys. All conditions are checked first, so that a key that is named twice does
- * not find its own value.
+ * Stages the new values of all keys. All conditions are checked first, so that the condition of a key that is
+ * named twice is not affected by the call's own write.
  */
 static blitzdb_status stage(const struct bzd_call *call, const blitzdb *inside,
                             const struct bzd_distinct *keys) {

@@ -4,7 +4,10 @@
 #include <limits.h>
 #include <string.h>
 
-/** Tells why libstemmer has returned no stemmer for a language. */
+/**
+ * Returns why libstemmer has created no stemmer: NO_MEMORY if it knows the language, and otherwise
+ * UNSUPPORTED.
+ */
 static blitzdb_status reason_for_refusal(const blitzdb_stemmer *functions, const char *language) {
     for (const char **known = functions->list(); *known != NULL; known++)
         if (strcmp(*known, language) == 0)

@@ -1,4 +1,7 @@
-/** blitzdb_stream_read(): checks all streams first, so that a missing group delivers nothing, then reads. */
+/**
+ * Implements blitzdb_stream_read(). It checks all streams before it reads any, so that nothing is delivered
+ * if one of them lacks the consumer group.
+ */
 #include "api/key_list.h"
 #include "collections/reading.h"
 #include "streams/rows.h"
@@ -15,7 +18,10 @@ struct read_call {
 
 /* -- One attempt ------------------------------------------------------------------------------------- */
 
-/** Finds the stream and its group. Outside a group, it resolves "from now on" to an id. */
+/**
+ * Checks that the cursor's stream and consumer group exist. For a read without a group, it replaces START_NEW
+ * (`$` in Redis) with the stream's last id.
+ */
 static blitzdb_status locate(const struct read_call *call, blitzdb *db, blitzdb_stream_cursor *cursor) {
     const blitzdb_stream_reader *reader = call->options.reader;
     struct bzd_reading reading;
@@ -78,7 +84,7 @@ static blitzdb_status read_all(struct bzd_operation *operation, blitzdb *db) {
     struct read_call *call = (struct read_call *)operation;
     blitzdb_status status = BLITZDB_OK;
     bool has_result = false;
-    /* A delivery from a single stream fails by itself if the group is missing. */
+    /* With a single stream, the delivery itself fails if the group is missing, so no check is needed. */
     const bool checks_first = operation->key_count > 1 || call->options.reader == NULL || db->scope != NULL;
     for (size_t i = 0; checks_first && i < operation->key_count; i++) {
         status = locate(call, db, &call->cursors[i]);

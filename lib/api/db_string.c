@@ -93,7 +93,10 @@ static __attribute__((noinline)) void copy_shared(uint8_t *to, const uint8_t *fr
     bzd_copy_short(to, from, size);
 }
 
-/** Copies a value. The less common paths share the code, which keeps the library small. */
+/**
+ * Copies a value. Only the common paths inline the copy. The others call a shared function, which keeps the
+ * library small.
+ */
 static INLINE void copy_on_path(bool is_common, uint8_t *to, const uint8_t *from, size_t size) {
     if (is_common)
         bzd_copy_short(to, from, size);
@@ -109,7 +112,10 @@ BZD_WITH_AES static blitzdb_status set_in_other(blitzdb *db, const void *key, si
 
 BZD_WITH_AES static INLINE blitzdb_status get(blitzdb *db, const void *key, size_t key_size, void *buffer,
                                               size_t buffer_size, size_t *value_size_out, bool is_first) {
-    /* The general path needs these. They stay in memory, because registers are scarce. */
+    /*
+     * The general path needs these arguments. `volatile` keeps them on the stack, because registers are
+     * scarce.
+     */
     blitzdb *volatile kept_db = db;
     const void *volatile kept_key = key;
     const struct bzd_fast_path *fast_path = atomic_load_explicit(&db->fast_path, memory_order_relaxed);
@@ -157,8 +163,10 @@ BZD_WITH_AES static blitzdb_status get_by_long_key(blitzdb *db, const void *key,
     return get(db, key, key_size, buffer, buffer_size, value_size_out, true);
 }
 
-/** Appends the log record of a SET, and returns the position after it. Returns 0 if appending needs more than
- * a copy. */
+/**
+ * Appends the log record of a SET, and returns the log position after it. Returns 0 if the record cannot
+ * simply be copied into the log's buffer, and the caller must then take the slower path.
+ */
 static INLINE uint64_t append(struct bzd_log *log, unsigned keyspace, struct bzd_slice key,
                               struct bzd_slice value) {
     size_t size = bzd_record_short_set_size(key.size, value.size);
@@ -182,8 +190,8 @@ static __attribute__((noinline)) void before_overwrite(struct bzd_shard *shard, 
 }
 
 /**
- * Overwrites a value of the same size, if nothing else is needed except the log record and
- * before_overwrite().
+ * The fast path of a SET, which overwrites a value of the same size in place. It applies only if the write
+ * needs nothing but a log record and before_overwrite(). Otherwise it calls the general path.
  */
 BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key, size_t key_size,
                                                    const void *value, size_t value_size, bool has_log,
@@ -213,7 +221,10 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
         /* Without this barrier, the compiler uses the entry's size, which is still being loaded. */
         __asm__("" : "+r"(value_size));
         if (fits) {
-            /* A store requests its cache line only after all earlier instructions have finished. */
+            /*
+             * A store instruction requests its cache line only after all earlier instructions have finished,
+             * so the lines are prefetched.
+             */
             bzd_prefetch(block + (key_size + value_size) / 2);
             bzd_prefetch(block + key_size + value_size + BZD_ENTRY_SMALL_HEADER - 1);
             if (!LIKELY(slow_reasons == 0))

@@ -18,7 +18,10 @@ static inline blitzdb_status bzd_string_view_status(const blitzdb_view_entry *en
     return entry->type == BLITZDB_TYPE_NONE ? BLITZDB_NOT_FOUND : BLITZDB_WRONG_TYPE;
 }
 
-/** Returns the status of `see`. It is not called if the result is NOT_FOUND, WRONG_TYPE or an error. */
+/**
+ * Calls `see` with the key's string, and returns its status. If the key is absent, has another type or cannot
+ * be read, it returns NOT_FOUND, WRONG_TYPE or the error without calling `see`.
+ */
 blitzdb_status bzd_string_view(blitzdb *db, const void *key, size_t key_size, bzd_string_view_fn see,
                                void *user);
 

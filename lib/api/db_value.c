@@ -67,8 +67,8 @@ static void release_store(const struct bzd_call *kept) {
 }
 
 /**
- * Stores a value through a scoped handle, such as that of a batch. A batch keeps the value as it is now, so
- * the caller may change or destroy it.
+ * Stores a value through the handle of a transaction or a batch. A batch keeps a copy-on-write copy of the
+ * value, so the caller may then change or destroy the original.
  */
 static blitzdb_status store_in_scope(blitzdb *db, struct bzd_slice key, const struct value_store *store) {
     const struct bzd_value *value = &store->assignment.value;
@@ -122,7 +122,10 @@ static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_txn_key *from, 
         return BLITZDB_OK;
     bzd_ref logged_root = assignment->value.trees->root;
     bzd_txn_key_value(from, &assignment->value);
-    /* The logged read view shares the root page, so any change since then has made a new root. */
+    /*
+     * The read view that was logged still shares the old root page, so any change to the source since then
+     * has given it a new root. The logged parts are then out of date.
+     */
     if (assignment->value.trees->root != logged_root)
         assignment->parts.number = 0;
     assignment->source = from;
@@ -134,7 +137,11 @@ static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_txn_key *from, 
     return status;
 }
 
-/** Takes a read view of the source and logs it, if a running snapshot has no room for its own view of it. */
+/**
+ * A running snapshot needs the source of a COPY record as it was at the time of the copy. If the snapshot has
+ * no room for another read view, this takes a read view of the source and logs its contents in advance
+ * instead.
+ */
 static void prepare_copy(const blitzdb *db, const struct bzd_txn_key *from,
                          struct bzd_assignment *assignment) {
     struct blitzdb_value frozen;

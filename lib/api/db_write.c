@@ -15,7 +15,7 @@
 #include "write/spot.h"
 #include "write/txn_log.h"
 
-/** A call on one key. */
+/** The transaction of a call that writes one key. */
 struct writing {
     struct bzd_txn txn;
     struct bzd_txn_key txn_key;
@@ -26,7 +26,7 @@ static inline blitzdb_status enter_with_key(const blitzdb *db, const void *key, 
     return status == BLITZDB_OK ? bzd_check_bytes(key, key_size) : status;
 }
 
-/** Checks, locks and looks up. On OK the caller must end with write_end(). */
+/** Checks the arguments, locks the key and looks it up. After OK, the caller must call write_end(). */
 static blitzdb_status write_begin(blitzdb *db, const void *key, size_t key_size, size_t growth,
                                   struct writing *writing) {
     blitzdb_status status = enter_with_key(db, key, key_size);
@@ -38,7 +38,7 @@ static blitzdb_status write_begin(blitzdb *db, const void *key, size_t key_size,
     return bzd_txn_begin(&writing->txn, db, &writing->txn_key, 1, growth);
 }
 
-/** Commits what was staged, or gives up if `status` says that it failed. */
+/** Commits the staged change if `status` is OK, and otherwise aborts the transaction and returns `status`. */
 static blitzdb_status write_end(struct writing *writing, blitzdb_status status, unsigned durability) {
     if (status != BLITZDB_OK) {
         bzd_txn_abort(&writing->txn);
@@ -52,7 +52,10 @@ static blitzdb_status write_end(struct writing *writing, blitzdb_status status, 
     return status;
 }
 
-/** Sets a key whose arguments are checked. `large` is NULL unless the value was prepared. */
+/**
+ * Sets a key. The arguments have been checked. `large` is NULL unless bzd_large_string_prepare() has prepared
+ * the value.
+ */
 static __attribute__((cold)) blitzdb_status set_checked(blitzdb *db, struct bzd_slice key,
                                                         struct bzd_slice value,
                                                         const blitzdb_set_options *options,
@@ -124,7 +127,10 @@ static inline blitzdb_status append_set(const blitzdb *db, const struct bzd_spot
     return bzd_txn_log_append(db, &record, position_out);
 }
 
-/** Puts a value into a block of its own, in place of the entry `old_ref` or as a new key. */
+/**
+ * Stores a value in a newly allocated entry, and logs the write. The entry replaces `old_ref`, which is 0 for
+ * a new key.
+ */
 static blitzdb_status put_at(blitzdb *db, const struct bzd_spot *spot, bzd_ref old_ref, struct bzd_slice key,
                              struct bzd_slice value, uint64_t *position_out) {
     struct bzd_shard *shard = spot->shard;
@@ -197,13 +203,13 @@ static __attribute__((noinline)) blitzdb_status set_at(blitzdb *db, const struct
     return status;
 }
 
-/** Locks the shard of a key for writing. The handle is no section's. */
+/** Locks the shard of a key for writing. The handle must not belong to a section. */
 static __attribute__((noinline)) void lock_outside(const blitzdb *db, struct bzd_slice key,
                                                    struct bzd_spot *spot_out) {
     bzd_spot_lock_outside(db, key, bzd_rwlock_write_acquire, bzd_rwlock_write_release, spot_out);
 }
 
-/** Works like set_at(), with the shard locked for it; the handle is no section's. */
+/** Locks the key's shard, calls set_at() and unlocks the shard. The handle must not belong to a section. */
 static inline blitzdb_status set_outside(blitzdb *db, struct bzd_slice key, struct bzd_slice value,
                                          bool may_grow, uint64_t *position_out) {
     struct bzd_spot spot;
@@ -213,7 +219,10 @@ static inline blitzdb_status set_outside(blitzdb *db, struct bzd_slice key, stru
     return status;
 }
 
-/** Waits, or not, for a record that was appended. */
+/**
+ * Waits until the record that ends at `position` is as durable as the handle requires. It returns `status` at
+ * once if that is not OK, or if `position` is 0 because nothing was logged.
+ */
 static blitzdb_status settle(blitzdb *db, blitzdb_status status, uint64_t position) {
     return status == BLITZDB_OK && position != 0 ? bzd_txn_log_settle(db->core, position, db->durability)
                                                  : status;
@@ -228,14 +237,20 @@ static blitzdb_status set_inside(blitzdb *db, struct bzd_slice key, struct bzd_s
         status = bzd_optimistic_save(db->section, &spot, key);
     if (status != BLITZDB_OK)
         return status;
-    /* The rollback state shares a large string, so even a value of the same size gets a new entry. */
+    /*
+     * The state saved for a rollback shares a large string's blob, so the blob cannot be overwritten. Even a
+     * value of the same size then gets a new entry.
+     */
     const uint8_t *block;
     bool replaces = bzd_is_optimistic(db) && value.size > BZD_INLINE_STRING_MAX &&
                     bzd_spot_find(db, &spot, key, &block) != 0 && bzd_entry_can_take(block, value.size);
     return set_at(db, &spot, key, value, replaces, position_out);
 }
 
-/** There is no room for another value, but one of the same size needs none. */
+/**
+ * Tries a SET at the memory limit. Overwriting a value of the same size needs no memory, so it succeeds. Any
+ * other SET returns MEMORY_LIMIT.
+ */
 static __attribute__((cold)) blitzdb_status set_at_limit(blitzdb *db, struct bzd_slice key,
                                                          struct bzd_slice value) {
     uint64_t position = 0;
@@ -244,7 +259,7 @@ static __attribute__((cold)) blitzdb_status set_at_limit(blitzdb *db, struct bzd
     return status == BLITZDB_NOT_FOUND ? BLITZDB_MEMORY_LIMIT : settle(db, status, position);
 }
 
-/** A SET of any value. */
+/** Sets a value of any size in a transaction. At the memory limit it falls back to set_at_limit(). */
 static blitzdb_status set_grown(blitzdb *db, struct bzd_slice key, struct bzd_slice value) {
     blitzdb_status status = blitzdb_set_with(db, key.data, key.size, value.data, value.size, NULL);
     return status == BLITZDB_MEMORY_LIMIT ? set_at_limit(db, key, value) : status;
@@ -298,7 +313,10 @@ static blitzdb_status del_any(blitzdb *db, const void *key, size_t key_size) {
     return write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
 }
 
-/** Removes an entry that has not expired, with a record if writes are logged. Its shard is locked. */
+/**
+ * Removes an entry that has not expired, and logs a DEL record if writes are logged. The caller has locked
+ * the entry's shard.
+ */
 static inline blitzdb_status del_at(blitzdb *db, const struct bzd_spot *spot, bzd_ref ref,
                                     struct bzd_slice key, uint64_t *position_out) {
     struct bzd_shard *shard = spot->shard;
@@ -393,7 +411,10 @@ blitzdb_status blitzdb_append(blitzdb *db, const void *key, size_t key_size, con
     if (writing.txn.published && value_size_out != NULL)
         *value_size_out = value_size;
     if (writing.txn.published)
-        /* A string that had to be copied has taken more memory than the appended bytes. */
+        /*
+         * If the string had to be copied, the write has taken more memory than the appended bytes that it was
+         * admitted for.
+         */
         bzd_admit_after_write(db);
     return status;
 }
@@ -426,7 +447,7 @@ blitzdb_status blitzdb_set_range(blitzdb *db, const void *key, size_t key_size, 
 blitzdb_status blitzdb_expire_at(blitzdb *db, const void *key, size_t key_size, int64_t expire_at_ms,
                                  unsigned flags) {
     struct writing writing;
-    if (flags >= 2 * BLITZDB_EXPIRE_FROM_NOW) /* beyond the last one */
+    if (flags >= 2 * BLITZDB_EXPIRE_FROM_NOW) /* an unknown flag */
         return BLITZDB_INVALID;
     if (bzd_is_scoped(db))
         return bzd_scoped_expire_at(db, key, key_size, expire_at_ms, flags);

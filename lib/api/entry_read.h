@@ -7,7 +7,7 @@
 
 #include "store/shard.h"
 
-/** What a view callback sees of an entry. */
+/** Converts an entry to the structure that a view callback receives. */
 static inline blitzdb_view_entry bzd_view_entry_of(size_t index, const struct bzd_entry *entry) {
     if (entry->collection != 0)
         return (blitzdb_view_entry){index, NULL, 0, entry->expire_at_ms, entry->collection};
@@ -15,12 +15,14 @@ static inline blitzdb_view_entry bzd_view_entry_of(size_t index, const struct bz
                                 BLITZDB_TYPE_STRING};
 }
 
-/** The part of bzd_show_entry() for a compressed string. It takes a copy, so the caller's stays in registers.
+/**
+ * Implements bzd_show_entry() for a compressed string. It takes the entry by value, so that the compiler can
+ * keep the caller's entry in registers.
  */
 blitzdb_status bzd_show_compressed(struct bzd_shard *shard, size_t index, struct bzd_entry entry,
                                    blitzdb_view_fn view, void *user);
 
-/** Shows an entry to a view callback. It may return NO_MEMORY. */
+/** Passes an entry to a view callback. It may return NO_MEMORY. */
 static inline blitzdb_status bzd_show_entry(struct bzd_shard *shard, size_t index,
                                             const struct bzd_entry *entry, blitzdb_view_fn view, void *user) {
     if (__builtin_expect(entry->dictionary != 0, 0) && entry->collection == 0)
@@ -34,7 +36,7 @@ static inline blitzdb_status bzd_show_entry(struct bzd_shard *shard, size_t inde
 blitzdb_status bzd_copy_entry(struct bzd_shard *shard, struct bzd_entry *entry, void *buffer,
                               size_t buffer_size, size_t *value_size_out);
 
-/** Shows an entry to a scan callback, which is not a use of it. It may return NO_MEMORY. */
+/** Passes an entry to a scan callback, without counting that as an access. It may return NO_MEMORY. */
 blitzdb_status bzd_scan_entry(const struct bzd_shard *shard, struct bzd_entry *entry, bool with_value,
                               blitzdb_scan_fn scan, void *user);
 

@@ -73,8 +73,10 @@ static bzd_ref find_key(const struct bzd_store *store, unsigned keyspace, struct
     return bzd_table_find(bzd_shard_table(*shard_out, keyspace), hash, key);
 }
 
-/** Returns true if a record depends on a key or field that is absent. The expiry sweep has then removed it
- * despite the delay. */
+/**
+ * Returns true if a record depends on a key or a hash field that is absent. That happens if the replica has
+ * already removed it as expired, despite SWEEP_DELAY_MS (db_replica.c).
+ */
 static bool lacks_key(const struct bzd_store *store, const struct bzd_record *record) {
     bool copies = bzd_record_is_copy(record->type);
     if (!copies && record->type != BZD_RECORD_EDIT && record->type != BZD_RECORD_PATCH &&
@@ -186,7 +188,10 @@ static blitzdb_status apply_at_once(struct bzd_core *core, struct bzd_slice payl
 
 /* -- Changes that were logged in parts --------------------------------------------------------------- */
 
-/** Finds the shards that joined records need. Returns false if the records are not valid. */
+/**
+ * Finds the shards that the records in `joined` need. These records were reassembled from the parts of a
+ * large change. Returns false if they are not valid.
+ */
 static bool check_joined(const struct bzd_store *store, struct bzd_slice joined,
                          struct bzd_replica_needs *needs) {
     for (struct bzd_cursor records = bzd_cursor_over(joined); bzd_cursor_left(&records) > 0;) {
@@ -203,7 +208,10 @@ static bool check_joined(const struct bzd_store *store, struct bzd_slice joined,
     return needs->shard != NULL;
 }
 
-/** Applies a change of `count` records, of which the first is a JOIN. */
+/**
+ * Applies a change of `count` records. The first is a JOIN record, which stands for the parts that were
+ * logged before it.
+ */
 static __attribute__((cold)) blitzdb_status apply_joined(struct bzd_core *core, struct bzd_cursor *records,
                                                          uint64_t count) {
     struct bzd_buffer joined = {.env = &core->env};
@@ -252,7 +260,7 @@ static blitzdb_status apply_changes(struct bzd_core *core, struct bzd_cursor *re
     }
     if (status != BLITZDB_OK)
         bzd_replica_start_over(core);
-    else if (core->uses_consensus) /* This makes paused transactions that use all keys conflict. */
+    else if (core->uses_consensus) /* Paused transactions that use all keys must see a conflict. */
         bzd_shard_count_write(core->store.shards);
     bzd_store_write_release_all(&core->store);
     bzd_heap_collect_bytes(&core->store.heap, UINT64_MAX);
@@ -274,7 +282,10 @@ static blitzdb_status apply_next(struct bzd_core *core, struct bzd_cursor *recor
     return is_batch ? apply_joined(core, records, first.number) : BLITZDB_OK;
 }
 
-/** Makes room for records, which may arrive faster than maintenance compresses. A replica never evicts. */
+/**
+ * Compresses values to make room for the next records, which may arrive faster than maintenance compresses.
+ * No key is evicted, because a replica never evicts.
+ */
 static void compress_before(struct bzd_core *core, struct bzd_slice payload) {
     if (core->replica.complete_to == 0)
         bzd_compression_catch_up(&core->store);

@@ -21,15 +21,18 @@ struct bzd_replica_needs {
 
 /** Discards everything that came from the primary. The caller has locked every shard. */
 void bzd_replica_start_over(struct bzd_core *core);
-/** Does the same for a caller that holds no lock. */
+/** Works like bzd_replica_start_over() for a caller that holds no lock. */
 void bzd_replica_clear(struct bzd_core *core);
 
-/** Fills in a zeroed `needs`. */
+/** Determines which locks and keys the records of a WAL group need. `needs` must be zeroed. */
 void bzd_replica_find_needs(const struct bzd_store *store, const struct bzd_wal_group *group,
                             struct bzd_replica_needs *needs);
-/** Applies records a few changes at a time. */
+/**
+ * Applies the records of a payload. It locks all shards for a few changes at a time, so that readers can run
+ * in between.
+ */
 blitzdb_status bzd_replica_apply(struct bzd_core *core, struct bzd_slice payload);
-/** Works like bzd_replica_apply(), but locks only the shards of its keys for a small WAL group. */
+/** Works like bzd_replica_apply(). For a small WAL group, it locks only the shards of the group's keys. */
 blitzdb_status bzd_replica_apply_group(struct bzd_core *core, struct bzd_slice payload,
                                        const struct bzd_replica_needs *needs);
 

@@ -34,7 +34,10 @@ static inline void bzd_scoped_end(const struct bzd_scoped_entry *found) {
         bzd_rwlock_read_release(&found->shard->lock);
 }
 
-/* These do what the public functions of the same names do. Their arrays and callbacks were checked. */
+/*
+ * These functions implement the public functions of the same names. The caller has checked their arrays and
+ * callbacks.
+ */
 blitzdb_status bzd_scoped_get(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,
                               size_t *value_size_out);
 blitzdb_status bzd_scoped_view(blitzdb *db, size_t count, const void *const keys[], const size_t key_sizes[],

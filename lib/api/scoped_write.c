@@ -17,7 +17,8 @@ struct key_write {
     } kind;
     unsigned flags;
     union {
-        blitzdb_set_options options; /**< the call's element takes the place of `expected` */
+        /** `expected` is passed as the call's element instead, so that a batch copies it */
+        blitzdb_set_options options;
         int64_t number;
         double real;
         size_t offset;
