@@ -29,7 +29,7 @@ bool bzs_pop_take(struct bzs_call *call, const blitzdb_bytes *keys, size_t count
     static const char *const events[2][2] = {{"zpopmin", "zpopmax"}, {"lpop", "rpop"}};
     const struct bzs_pop *pop = user;
     const bool is_list = pop->type == BLITZDB_TYPE_LIST;
-    struct pop_reply popped; /* It is not zeroed, because a listing is large. */
+    struct pop_reply popped; /* The struct is not zeroed, because its listing is large. */
     popped.pop = pop;
     popped.keys = keys;
     popped.outcome.removed = 0;
@@ -82,10 +82,8 @@ bool bzs_block(struct bzs_call *call, const struct bzs_block *block) {
         return true;
     }
     bool may_wait = block->timeout.until_ms != 0 && bzs_call_may_suspend(call);
-    /*
-     * If the client may block, only the keys before the first key that has other waiting clients are tried
-     * now.
-     */
+    /* If the client may block, it must not overtake clients that are already waiting. Therefore only the keys
+     * before the first key that may have waiting clients are tried now. */
     size_t count = may_wait ? 0 : block->count;
     while (count < block->count &&
            !bzs_blocked_clients_may_wait_for(&call->server->blocked_clients, keys[count]))

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Support for handlers that pop from the first non-empty one of several keys, and may block.
+ * @brief Support for handlers that pop from the first non-empty key among several, and may block.
  *
  * The handler of a blocked command runs again when one of its keys is ready, possibly in another thread
  * (blocking/wake.h). It must therefore do nothing before bzs_block() except read its arguments.
@@ -12,11 +12,14 @@
 
 /** Describes what a command takes from its keys, and how long it may block. */
 struct bzs_block {
-    size_t first, count;        /**< The range of the arguments that are keys. */
-    uint32_t type;              /**< The ::blitzdb_type that ends the wait. */
-    struct bzs_timeout timeout; /**< It comes from bzs_arg_timeout(), or is zeroed. */
-    /** Takes from the first of these keys that has elements and replies, perhaps with an error. Returns false
-     * without a reply if all of them are absent. */
+    size_t first, count; /**< The range of the arguments that are keys. */
+    uint32_t type;       /**< The ::blitzdb_type that a key must hold to wake the client. */
+    /** The result of bzs_arg_timeout(), or zeroed if the command never blocks. */
+    struct bzs_timeout timeout;
+    /**
+     * Pops from the first of these keys that has elements, writes the reply or an error, and returns true.
+     * Returns false without a reply if all of the keys are absent.
+     */
     bool (*take)(struct bzs_call *call, const blitzdb_bytes *keys, size_t count, void *user);
     void *user;
 };
@@ -28,14 +31,18 @@ struct bzs_block {
 bool bzs_block(struct bzs_call *call, const struct bzs_block *block);
 
 /**
- * Parses a timeout in seconds, which may have a fraction; 0 means none. Returns false after an error reply.
+ * Parses a timeout in seconds, which may have a fraction. A timeout of 0 means waiting forever. Returns false
+ * after an error reply.
  */
 bool bzs_arg_timeout(struct bzs_call *call, size_t index, struct bzs_timeout *timeout_out);
 
 /** Like bzs_arg_timeout(), but for a timeout in whole milliseconds. */
 bool bzs_arg_timeout_ms(struct bzs_call *call, size_t index, struct bzs_timeout *timeout_out);
 
-/** Finds out which of two words an argument is, as 0 or 1. Returns false after an error reply. */
+/**
+ * Sets `which_out` to the index in `words` of the word that argument `index` equals. Returns false after an
+ * error reply if the argument equals neither word.
+ */
 bool bzs_arg_either(struct bzs_call *call, size_t index, const char *const words[2], unsigned *which_out);
 
 /** A pop from a list or a sorted set, and the form of its reply. */
@@ -44,18 +51,21 @@ struct bzs_pop {
     unsigned end;
     uint64_t count;
     unsigned shape; /**< A ::bzs_shape. */
-    size_t parts;   /**< The length of a reply that begins with the key, or 0 if it has only elements. */
+    /**
+     * The length of the reply array that begins with the key's name, or 0 if the reply has only the elements.
+     */
+    size_t parts;
 };
 
-/** The `take` of a ::bzs_block whose `user` is a ::bzs_pop. */
+/** Serves as the `take` callback of a ::bzs_block. `user` must point to a ::bzs_pop. */
 bool bzs_pop_take(struct bzs_call *call, const blitzdb_bytes *keys, size_t count, void *user);
 
 /** Pops from the key in argument 1 without blocking. Returns false without a reply if the key is absent. */
 bool bzs_pop_now(struct bzs_call *call, struct bzs_pop *pop);
 
 /**
- * Parses `numkeys key... END [COUNT count]`, starting at this argument, and stores the range of the keys in
- * `block`. Returns false after an error reply.
+ * Parses `numkeys key... END [COUNT count]`, starting at argument `index`. END is one of the two words in
+ * `ends`. Stores the range of the keys in `block`. Returns false after an error reply.
  */
 bool bzs_arg_multi_pop(struct bzs_call *call, size_t index, const char *const ends[2],
                        struct bzs_block *block, struct bzs_pop *pop_out);

@@ -31,7 +31,10 @@ bool bzs_long_keys(const struct bzs_call *call) {
     return elements >= BZS_LONG_ELEMENTS;
 }
 
-/** Returns true if it is long to look up the members of the first or the smallest source in all sources. */
+/**
+ * Returns true if looking up the members of one source key in all source keys is enough work to offload. That
+ * key is the smallest source if `uses_smallest` is true, and otherwise the first.
+ */
 static bool has_many_lookups(const struct bzs_call *call, bool uses_smallest) {
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
     size_t count = bzs_keys_find(call->command, call->argv, call->argc, ranges);
@@ -51,7 +54,7 @@ bool bzs_long_intersection(const struct bzs_call *call) {
 
 /** Random members of the first source of an intersection, which are looked up in the other sources. */
 struct sample {
-    int64_t size; /**< the most members that are drawn */
+    int64_t size; /**< the maximum number of members to draw */
     blitzdb *const *sources;
     size_t source_count;
     unsigned common; /**< the number of members that all sources have */
@@ -86,9 +89,10 @@ static blitzdb_status draw_sample(void *user, size_t count, blitzdb *const sourc
 }
 
 /**
- * Returns true if an intersection is likely to reach its limit within ::BZS_LONG_ELEMENTS lookups. A sample
- * predicts this because blitzdb_combine() visits the members of the smallest source in a scattered order.
- * Common members are at least as frequent there as in the first source, which is sampled.
+ * Returns true if an intersection is likely to reach its limit within ::BZS_LONG_ELEMENTS lookups. A random
+ * sample can predict this, because blitzdb_combine() visits the members of the smallest source in a scattered
+ * order. The sample is drawn from the first source. That errs on the safe side, because the share of common
+ * members is highest in the smallest source.
  */
 static bool reaches_limit_early(const struct bzs_call *call, size_t count, int64_t limit) {
     const int64_t tries_per_common = BZS_LONG_ELEMENTS / (int64_t)count / limit;

@@ -11,12 +11,12 @@
 
 #include "commands/command.h"
 
-/** A call is long from this many elements on. Sorting them takes about a millisecond. */
+/** A call that handles at least this many elements is long. Sorting them takes about a millisecond. */
 enum { BZS_LONG_ELEMENTS = 4096 };
 
 /**
- * Returns true if the keys that the call reads hold ::BZS_LONG_ELEMENTS elements, or strings that are as much
- * work.
+ * Returns true if the keys that the call reads hold at least ::BZS_LONG_ELEMENTS elements in total. A string
+ * counts as a number of elements that is proportional to its size.
  */
 bool bzs_long_keys(const struct bzs_call *call);
 
@@ -44,11 +44,15 @@ bool bzs_long_ranks(const struct bzs_call *call);
 bool bzs_long_count(const struct bzs_call *call);
 
 /**
- * Returns true if the call has ::BZS_LONG_ELEMENTS arguments, or as many bytes as that many small elements.
+ * Returns true if the call has at least ::BZS_LONG_ELEMENTS arguments, or if its arguments are as large in
+ * total as that many small elements.
  */
 bool bzs_long_arguments(const struct bzs_call *call);
 
-/** Returns true except during loading, when the placeholder database could be closed under a pool thread. */
+/**
+ * The `is_long` of a command that is always offloaded, except while the server loads its data. The server
+ * then uses a placeholder database, which could be closed while a pool thread is using it.
+ */
 static inline bool bzs_long_once_loaded(const struct bzs_call *call) {
     return !call->session->worker->loading;
 }
