@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The declarations of the CLUSTER subcommands, and the handlers of those about keys.
+ * @brief The declarations of the CLUSTER subcommands, and the handlers of the subcommands about keys.
  */
 #include "commands/cluster/handlers.h"
 #include "commands/long.h"

@@ -25,7 +25,10 @@ struct id {
     char text[ID_SIZE];
 };
 
-/** Formats a node id of 40 digits. The significant digits come first, where people look for them. */
+/**
+ * Formats a node id of 40 hex digits. The 16 digits of `number` come first and zeros follow, because people
+ * tell ids apart by their first digits.
+ */
 static struct id id_of(uint64_t number) {
     struct id id;
     snprintf(id.text, sizeof(id.text), "%016" PRIx64 "%024d", number, 0);
@@ -51,7 +54,10 @@ static unsigned size_of(const struct bzs_topology *topology, unsigned shard) {
     return bzs_slot_map_is_active(&topology->map, shard) ? topology->map.shards[shard].count : 0;
 }
 
-/** Advances to the next slot range of a shard. Before the first call, `last` must be -1. */
+/**
+ * Advances `range` to the next slot range of a shard, and returns false if there is none. Before the first
+ * call, `range->last` must be -1.
+ */
 static bool next_range(const struct bzs_slot_map *map, unsigned shard, struct bzs_slot_range *range) {
     const uint8_t *first =
         memchr(map->owners + (range->last + 1), (int)shard, (size_t)(BZS_SLOTS - 1 - range->last));
@@ -96,15 +102,18 @@ static bool has_status_changed(const struct bzs_suspension *wait, const struct b
     return wait->value != state->worker->role_epoch.status_changes_seen;
 }
 
-/** The suspension's `value` is the number of changes of the Raft status that the worker had seen. */
+/**
+ * Suspends a command until the Raft status changes. The suspension's `value` is the number of status changes
+ * that the worker had seen when the wait began.
+ */
 static const struct bzs_suspend_reason for_slot_map = {.resumption = BZS_RESUME_DISPATCH,
                                                        .at_shutdown = BZS_SHUTDOWN_WAKES,
                                                        .shown_as = BZS_POSTPONED,
                                                        .is_over = has_status_changed};
 
 /**
- * Returns true if the owners of the slots are known. Otherwise it postpones the command for a while, and then
- * replies with LOADING, which makes a cluster client ask another node.
+ * Returns true if the owners of the slots are known. Otherwise it returns false and postpones the command or,
+ * once the deadline has passed, replies with LOADING, which makes a cluster client ask another node.
  */
 static bool check_knows_slots(struct bzs_call *call) {
     const struct bzs_worker *worker = call->session->worker;
@@ -210,7 +219,10 @@ static void reply_number(struct bzs_reply *reply, const char *name, int64_t valu
     bzs_reply_integer(reply, value);
 }
 
-/** Unlike Redis, this reports `port` for a member that has only TLS, as version 0.1.1 did. */
+/**
+ * Writes one member for CLUSTER SHARDS. Unlike Redis, it reports `port` even for a member that has only a TLS
+ * port, because version 0.1.1 did so.
+ */
 static void reply_node(struct bzs_call *call, struct node node) {
     static const char *const healths[] = {"online", "loading", "fail"};
     struct bzs_reply *reply = call->reply;
@@ -350,7 +362,8 @@ void bzs_run_cluster_addresses(struct bzs_call *call) {
 /* ---- INFO and the ids ---- */
 
 /**
- * `cluster_state` describes only this shard, because it serves its slots even if other shards have failed.
+ * Writes the reply of CLUSTER INFO. `cluster_state` describes only this shard, because a shard keeps serving
+ * its slots even if other shards have failed.
  */
 static void reply_info(struct bzs_call *call, const struct bzs_topology *topology) {
     const struct bzs_slot_map *map = &topology->map;
