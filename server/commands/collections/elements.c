@@ -143,7 +143,7 @@ static blitzdb_status gather(struct bzs_call call, uint32_t type, uint64_t lengt
     matches.pattern = scan->pattern;
     bzs_listing_begin(&matches.listing, &call, shape, NULL);
 
-    /* One step returns all of such a set anyway, and the listing sorts its integers. */
+    /* One step returns the whole of a small set anyway, and the listing sorts the set's integers. */
     bool is_small_set = type == BLITZDB_TYPE_SET && length <= scan->count;
     blitzdb_status status =
         scan->cursor == 0 && !is_small_set && bzs_encoding_is_sorted(&call, key, type, (int64_t)length)
@@ -207,7 +207,7 @@ void bzs_elements_random(struct bzs_call *call, uint32_t type) {
 
 /* ---- Unions, intersections, differences ---- */
 
-/** Counts hits and misses, up to the first source of a wrong type. */
+/** Counts each source key as a keyspace hit or miss, and stops after the first key of a wrong type. */
 static void count_sources(const struct bzs_call *call, const struct bzs_combination *combination) {
     for (size_t i = combination->first; i < combination->first + combination->count; i++) {
         uint32_t type = bzs_data_type(call, call->argv[i]);

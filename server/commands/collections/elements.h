@@ -2,8 +2,8 @@
  * @file
  * @brief Code that the commands on hashes, sets, sorted sets and lists share.
  *
- * `type` is a ::blitzdb_type and `shape` a ::bzs_shape. A function that returns false has written the error
- * reply.
+ * `type` is a ::blitzdb_type and `shape` is a bit mask of ::bzs_shape. A function that returns false has
+ * written the error reply.
  */
 #ifndef BLITZDB_SERVER_ELEMENTS_H
 #define BLITZDB_SERVER_ELEMENTS_H
@@ -21,7 +21,9 @@ struct bzs_elements {
     blitzdb_element few[BZS_ELEMENTS_INLINE];
 };
 
-/** Makes an element of every `step`th argument from `first` on. Values and scores are left zero. */
+/**
+ * Converts every `step`th argument, starting at `first`, into an element. Values and scores are left zero.
+ */
 bool bzs_elements_init(struct bzs_elements *elements, struct bzs_call *call, size_t first, size_t step);
 void bzs_elements_deinit(struct bzs_elements *elements);
 
@@ -33,13 +35,13 @@ void bzs_elements_changed(const struct bzs_call *call, uint32_t type, const char
                           uint64_t length);
 
 /**
- * Replies with the length of a stored result, and sends the event, or `del` if an empty result deleted the
- * key.
+ * Replies with the length of a stored result, and sends the keyspace event `event`. An empty result sends
+ * `del` instead if it deleted the key, and otherwise no event.
  */
 void bzs_elements_stored(struct bzs_call *call, uint32_t type, const char *event, struct bzs_slice key,
                          const blitzdb_outcome *outcome);
 
-/** Counts a read as a hit or a miss. If the read `found` nothing, this checks whether the key exists. */
+/** Counts a read as a keyspace hit or miss. If `found` is false, a lookup decides whether the key exists. */
 void bzs_elements_read(const struct bzs_call *call, struct bzs_slice key, bool found);
 
 /* The next functions run whole commands, including reply, statistics and events. The key is argument 1. */
@@ -66,7 +68,11 @@ void bzs_elements_random(struct bzs_call *call, uint32_t type);
 enum bzs_combined {
     BZS_COMBINED_SHOWN,
     BZS_COMBINED_COUNTED,
-    BZS_COMBINED_STORED, /**< stores it under argument 1, with an event named after the command */
+    /**
+     * The command stores the result in the key of argument 1, and sends an event that is named after the
+     * command.
+     */
+    BZS_COMBINED_STORED,
 };
 
 /** The parsed arguments of SUNION, ZINTERSTORE, SINTERCARD and similar commands. */

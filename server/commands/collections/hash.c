@@ -123,7 +123,9 @@ static void run_hincrby(struct bzs_call *call) {
     }
 }
 
-/** Redis checks the increment before the key, with errors of its own. Returns false after replying with one.
+/**
+ * Checks that the increment is a finite number. Redis does this before it looks at the key, and uses separate
+ * error messages for it. Returns false after an error reply.
  */
 static bool check_delta(struct bzs_call *call, struct bzs_slice delta) {
     char text[BLITZDB_DECIMAL_SIZE_MAX], *end = NULL;

@@ -19,7 +19,7 @@ static void note_expiry(const struct bzs_call *call, const struct bzs_fields *fi
         bzs_call_changed(call, BZS_EVENTS_HASH, fields->time != 0 ? "hexpire" : "hpersist", call->argv[1]);
 }
 
-/** Sets the expiry of the fields, replies with the result for each, and releases the fields. */
+/** Sets the expiry of the fields, replies with the result for each field, and frees `fields->elements`. */
 static void change_expiry(struct bzs_call *call, struct bzs_fields *fields) {
     struct bzs_slice key = call->argv[1];
     int32_t few[BZS_ELEMENTS_INLINE];
@@ -90,7 +90,8 @@ static int reply_time(void *user, const blitzdb_element *field) {
     int64_t time_ms =
         field->expire_at_ms - (time_format->is_relative ? bzs_data_now_ms(time_format->call) : 0);
 
-    /* The time is rounded up. A field may outlive its expiry in a transaction, where nothing expires. */
+    /* The time is rounded up, and is at least 1. A field can outlive its expiry in a transaction, because
+     * nothing expires there. */
     bzs_reply_integer(time_format->call->reply, time_ms > 0 ? (time_ms - 1) / time_format->unit_ms + 1 : 1);
     return 0;
 }
@@ -151,7 +152,10 @@ static blitzdb_status get_and_del(struct bzs_listing *listing, const struct bzs_
                                     bzs_listing_add, listing, outcome_out);
 }
 
-/** Replies with the values that `get` lists, sends the events of its change, and releases the fields. */
+/**
+ * Replies with the values that `get` lists, sends the keyspace events for the change that `get` made, and
+ * frees `fields->elements`.
+ */
 static void reply_values(struct bzs_call *call, struct bzs_fields *fields,
                          blitzdb_status (*get)(struct bzs_listing *, const struct bzs_fields *,
                                                blitzdb_outcome *)) {

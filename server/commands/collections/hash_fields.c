@@ -42,8 +42,8 @@ static bool read_time(struct bzs_fields *fields, struct bzs_call *call, size_t i
 }
 
 /**
- * Parses what follows the word FIELDS, with `step` arguments for each field. Advances `index` to the last of
- * them.
+ * Parses the count and the fields after the word FIELDS, with `step` arguments for each field. Advances
+ * `index` to the last argument of the last field.
  */
 static bool read_fields(struct bzs_fields *fields, struct bzs_call *call, size_t *index, size_t step,
                         const char *bad_count) {
@@ -70,7 +70,7 @@ static bool take_fields(struct bzs_fields *fields, struct bzs_call *call, size_t
         return bzs_refuse(call, "ERR missing FIELDS argument");
     if (!bzs_elements_init(&fields->elements, call, fields->first, step))
         return false;
-    fields->elements.count = fields->count; /* options may follow */
+    fields->elements.count = fields->count; /* The arguments after the fields are options. */
     return true;
 }
 

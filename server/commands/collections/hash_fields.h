@@ -2,7 +2,8 @@
  * @file
  * @brief Parses the commands that name fields of a hash as `FIELDS count field...`.
  *
- * A function that returns false has written the error reply. Otherwise the caller releases the `elements`.
+ * A function that returns false has written the error reply. After a success, the caller frees `elements`
+ * with bzs_elements_deinit().
  */
 #ifndef BLITZDB_SERVER_HASH_FIELDS_H
 #define BLITZDB_SERVER_HASH_FIELDS_H
@@ -13,11 +14,12 @@
 struct bzs_fields {
     struct bzs_elements elements;
     size_t first, count; /**< the index of the first field's argument, and the number of fields */
-    unsigned condition;  /**< as blitzdb_expire_at() takes it */
+    unsigned condition;  /**< NX, XX, GT or LT, as a flag of blitzdb_expire_at() */
     unsigned presence;   /**< FNX or FXX, as ::blitzdb_element_flags */
-    bool has_expiry;     /**< a time was given, or PERSIST, or KEEPTTL */
+    bool has_expiry;     /**< true if the command has a time, PERSIST or KEEPTTL */
     unsigned time;       /**< the ::bzs_data_time_flags of the time, or 0 if none was given */
-    int64_t time_ms;     /**< as bzs_data_time() reads it, but never 0 unless it is relative */
+    /** The time from bzs_data_time(). An absolute time of 0 is stored as 1, because 0 means no expiry. */
+    int64_t time_ms;
 };
 
 /** Parses a command that has only fields: HTTL and its variants, HPERSIST or HGETDEL. */

@@ -204,8 +204,9 @@ static int note_match(void *is_found, uint64_t index) {
 }
 
 /**
- * Returns true if a search passes many elements before it reaches the match with this rank, as LPOS counts
- * them. A rank of 0 stands for a search that never ends early.
+ * Returns true if the list is large and the match with this rank is not among the first ::BZS_LONG_ELEMENTS
+ * elements that a search visits. `rank` has the meaning of RANK in LPOS, and 0 means that the search visits
+ * the whole list.
  */
 static bool searches_far(const struct bzs_call *call, struct bzs_slice wanted, int64_t rank) {
     struct bzs_slice key = call->argv[1];

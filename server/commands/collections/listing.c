@@ -45,7 +45,10 @@ static int by_number(const void *a, const void *b) {
     return (*first > *second) - (*first < *second);
 }
 
-/** Writes the integers that were held back. The elements after them are written as they come. */
+/**
+ * Writes the integers that were buffered for sorting, in ascending order if `sorts` is true. Later elements
+ * are written directly, without sorting.
+ */
 static void write_held(struct bzs_listing *listing, bool sorts) {
     char text[BZS_DECIMAL_SIZE];
     size_t ascending = 1;
@@ -88,7 +91,10 @@ static bool parse_name(const blitzdb_element *element, int64_t *number_out) {
     return bzs_parse_integer((struct bzs_slice){element->data, element->size}, number_out);
 }
 
-/** Holds an integer back for sorting. Returns false if this element ends the sorting. */
+/**
+ * Buffers an integer element for sorting and returns true. If the element is not an integer or does not fit,
+ * it writes the buffered integers and returns false, and the caller must write the element.
+ */
 static bool hold(struct bzs_listing *listing, const blitzdb_element *element) {
     int64_t number;
     bool is_integer = parse_name(element, &number);

@@ -20,7 +20,7 @@
  */
 enum bzs_shape {
     BZS_WITH_VALUES = 1 << 0,   /**< a value follows each name; in RESP3 each pair is an array */
-    BZS_WITH_SCORES = 1 << 1,   /**< the same with scores */
+    BZS_WITH_SCORES = 1 << 1,   /**< a score follows each name; in RESP3 each pair is an array */
     BZS_WITHOUT_NAMES = 1 << 2, /**< only the values or scores */
     BZS_FLAT = 1 << 3,          /**< the pairs are not arrays, even in RESP3 */
     BZS_NESTED = 1 << 4,        /**< the pairs are arrays, even in RESP2 */
@@ -43,8 +43,8 @@ struct bzs_listing {
     uint64_t start;      /**< the offset of the reply in the output stream */
     uint64_t output_max; /**< the limit on the client's unsent bytes */
     uint64_t shown;      /**< elements so far, absent ones included */
-    uint64_t absent;     /**< of these */
-    size_t held;         /**< integers that wait to be sorted */
+    uint64_t absent;     /**< the number of absent elements among `shown` */
+    size_t held;         /**< the number of integers that are buffered for sorting */
     size_t capacity;     /**< the capacity of `integers` */
     int64_t *integers;   /**< `few`, or memory that bzs_listing_end() frees */
     int64_t few[BZS_INTEGERS_INLINE];
@@ -57,12 +57,12 @@ struct bzs_listing {
 void bzs_listing_begin(struct bzs_listing *listing, struct bzs_call *call, unsigned shape,
                        const uint64_t *count);
 
-/** A ::blitzdb_element_fn; `user` is the listing. */
+/** Adds an element to the reply. It is a ::blitzdb_element_fn whose `user` is the listing. */
 int bzs_listing_add(void *user, const blitzdb_element *element);
 
 /**
- * Notes an element that is left out of the reply. Like any other element, it can end the sorting of
- * ::BZS_ASCENDING.
+ * Tells the listing about an element that is left out of the reply. If the element is not an integer, it ends
+ * the sorting of ::BZS_ASCENDING, as it would if it were in the reply.
  */
 void bzs_listing_skip(struct bzs_listing *listing, const blitzdb_element *element);
 
