@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief CLIENT and MONITOR: the table, and what is about the own connection.
+ * @brief Declares CLIENT and MONITOR, and handles the subcommands about the caller's own connection.
  */
 #include "commands/connection/client_handlers.h"
 
@@ -83,7 +83,10 @@ static void set_durability(struct bzs_call *call, enum bzs_durability durability
     bzs_reply_simple(call->reply, "OK");
 }
 
-/** CLIENT DURABILITY, which Redis does not have: tells or changes when writes of this connection are safe. */
+/**
+ * Runs CLIENT DURABILITY, which Redis does not have. It returns or sets when the writes of this connection
+ * are synced to disk.
+ */
 static void run_client_durability(struct bzs_call *call) {
     if (call->argc == 2) {
         bzs_reply_text(call->reply, durability_words[call->session->durability]);
@@ -101,7 +104,7 @@ static void run_client_durability(struct bzs_call *call) {
         bzs_reply_syntax_error(call);
 }
 
-/** Reads ON or OFF; false: the error reply has been written. */
+/** Parses ON or OFF in argument 2. Returns false after an error reply. */
 static bool read_switch(struct bzs_call *call, bool *on_out) {
     *on_out = bzs_arg_is(call->argv[2], "on");
     bool known = *on_out || bzs_arg_is(call->argv[2], "off");
@@ -110,7 +113,10 @@ static bool read_switch(struct bzs_call *call, bool *on_out) {
     return known;
 }
 
-/** No client is ever evicted; libraries ask for it all the same, and CLIENT LIST shows it. */
+/**
+ * Runs CLIENT NO-EVICT. The server never evicts clients, so the flag only appears in CLIENT LIST. The command
+ * exists because client libraries send it.
+ */
 static void run_client_no_evict(struct bzs_call *call) {
     bool on;
     if (read_switch(call, &on)) {
@@ -119,8 +125,10 @@ static void run_client_no_evict(struct bzs_call *call) {
     }
 }
 
-/** Reads mark entries as used all the same: that is one bit, and nothing but the choice of victims depends
- * on it. */
+/**
+ * Runs CLIENT NO-TOUCH, which only records the flag. Reads still mark keys as recently used. That mark is a
+ * single bit, and affects only which keys are evicted.
+ */
 static void run_client_no_touch(struct bzs_call *call) {
     bool on;
     if (read_switch(call, &on)) {

@@ -7,8 +7,9 @@
 #include "session/suspend.h"
 
 /**
- * Reads milliseconds to wait, 0 being forever; false: the error reply is written. The end is rounded up, and
- * counted from now, not from the beginning of the turn: nobody is told too early that the time is up.
+ * Parses a timeout in milliseconds and converts it to a deadline. A timeout of 0 means waiting forever. The
+ * deadline is rounded up and counts from now, not from the start of the event loop iteration, so that no
+ * client times out early. Returns false after an error reply.
  */
 static bool read_until(struct bzs_call *call, size_t index, int64_t *until_ms_out) {
     int64_t timeout_ms;
@@ -25,7 +26,7 @@ static bool read_until(struct bzs_call *call, size_t index, int64_t *until_ms_ou
     return false;
 }
 
-/* The `value` of these suspensions is the WAL position up to which the session has written. */
+/* In the suspensions of WAIT and WAITAOF, `value` is the WAL position up to which the session has written. */
 
 static bool is_durable(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
     return state->worker->server->logs_writes && state->durable >= wait->value;
@@ -52,7 +53,10 @@ static bool is_waitaof_over(const struct bzs_suspension *wait, const struct bzs_
     return !wait->needs_sync || is_durable(wait, state);
 }
 
-/** WAIT counts a member only once a read there would return the writes. */
+/**
+ * Returns true if a WAIT has ended. WAIT counts a member only after the member has applied the writes, so
+ * that a read on that member would return them.
+ */
 static bool is_wait_over(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
     struct bzs_commit_progress progress = progress_of(wait, state);
     return progress.is_over || progress.applied >= wait->replicas || state->stopping;
@@ -93,7 +97,7 @@ static void suspend(struct bzs_call *call, const struct bzs_suspension *wait) {
 static void wait_or_answer(struct bzs_call *call, struct bzs_suspension *wait, int64_t replicas) {
     wait->replicas = (uint8_t)(replicas < 0 ? 0 : replicas < UINT8_MAX ? replicas : UINT8_MAX);
     wait->value = bzs_session_log_position(call->session);
-    if (wait->value == 0) /* A session without writes is told how many members are up to date. */
+    if (wait->value == 0) /* A session that has not written waits for the latest committed position. */
         wait->value = call->session->worker->role_epoch.committed;
     struct bzs_wait_state state = {.worker = call->session->worker,
                                    .durable = blitzdb_durable_position(call->server->db)};
