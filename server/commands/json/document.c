@@ -22,7 +22,7 @@ static blitzdb_status store(const struct bzs_call *call, size_t first, uint32_t 
     return blitzdb_json_update(call->db, key.data, key.size, &request, NULL, NULL, error_out);
 }
 
-/** Writes the reply of a command that stores. Returns true if it has stored. */
+/** Writes the reply of JSON.SET, JSON.MSET or JSON.MERGE. Returns true if the value was stored. */
 static bool reply_stored(struct bzs_call *call, blitzdb_status status, const blitzdb_json_error *error) {
     if (status == BLITZDB_CONDITION_FAILED)
         bzs_reply_null(call->reply);
@@ -99,7 +99,10 @@ static blitzdb_status begin_mset(const struct bzs_call *call, blitzdb_txn **txn_
     return status;
 }
 
-/** Stores all values or none. A path without a place is an error, because a null would not say which. */
+/**
+ * Runs JSON.MSET, which stores all values or none. A path at which no value can be stored gets an error that
+ * names the path, because the null reply of JSON.SET would not say which path failed.
+ */
 static void run_mset(struct bzs_call *call) {
     struct bzs_call inside = *call;
     blitzdb_json_error error = {0};
@@ -137,7 +140,8 @@ static bool is_long_mset(const struct bzs_call *call) {
 struct printing {
     struct bzs_reply *reply;
     bool is_written;
-    size_t missing; /**< the number of the legacy path that matched nothing, unless `is_written` */
+    /** If `is_written` is false, this is the index of the legacy path that matched nothing. */
+    size_t missing;
 };
 
 static int write_printed(void *user, const blitzdb_json_value *value) {
@@ -166,7 +170,10 @@ static int find_layout_option(struct bzs_slice word) {
     return -1;
 }
 
-/** Takes the options out of the paths. Returns false after an error reply. */
+/**
+ * Parses the options of JSON.GET and removes them from `arguments->paths`, so that only paths remain. Returns
+ * false after an error reply.
+ */
 static bool parse_get(struct bzs_call *call, struct get_arguments *arguments) {
     struct bzs_elements *paths = &arguments->paths;
 
@@ -302,7 +309,7 @@ static void run_mget(struct bzs_call *call) {
     (void)bzs_json_succeeded(call, status, &error);
 }
 
-/** Printing a document costs about as much as this many elements of other commands. */
+/** Printing one document takes about as long as handling this many elements of a collection. */
 enum { DOCUMENT_ELEMENTS = 8 };
 
 static bool is_long_mget(const struct bzs_call *call) {
@@ -318,7 +325,7 @@ static int count_change(void *count, const blitzdb_json_value *value) {
     return 0;
 }
 
-/** Runs a change that replies with the number of values that it has changed. */
+/** Runs JSON.DEL or JSON.CLEAR, which reply with the number of values that they changed. */
 static void change_counted(struct bzs_call *call, uint32_t operation, const char *event) {
     const struct bzs_slice key = call->argv[1];
     blitzdb_json_request request = bzs_json_request(call, 2);

@@ -1,18 +1,21 @@
 /**
  * @file
- * @brief JSON.NUMINCRBY, JSON.ARRAPPEND and the other commands that change matches of one kind.
+ * @brief JSON.NUMINCRBY, JSON.ARRAPPEND and the other commands that change JSON values of one type.
  */
 #include "commands/collections/elements.h"
 #include "commands/json/request.h"
 
-/** Describes a change. A legacy path without a suitable match gets an error that ends with `complaint`. */
+/**
+ * Returns the description of a command that changes a document. If a legacy path (see request.h) has no match
+ * of the right type, the error message ends with `complaint`.
+ */
 static struct bzs_json_command change(uint32_t operation, const char *event, const char *complaint) {
     return (struct bzs_json_command){
         operation, .write = bzs_json_write_result, .event = event, .complaint = complaint,
         .legacy = {BZS_JSON_NO_KEY, BZS_JSON_NO_SUCH_KIND, BZS_JSON_NO_SUCH_KIND}};
 }
 
-/** Runs a change whose values are the arguments from `first` on. */
+/** Runs a write command, and passes the arguments from `first` on as the request's values. */
 static void run_with_values(struct bzs_call *call, const struct bzs_json_command *command,
                             blitzdb_json_request *request, size_t first) {
     struct bzs_elements values;
@@ -89,7 +92,10 @@ static void calculate_as_text(struct bzs_call *call, const char *event, const bl
         bzs_call_changed(call, BZS_EVENTS_MODULE, event, key);
 }
 
-/** RESP3 has an array of numbers for both syntaxes, and RESP2 has JSON text. */
+/**
+ * Runs JSON.NUMINCRBY, JSON.NUMMULTBY or JSON.NUMPOWBY. The reply is JSON text in RESP2. In RESP3 it is an
+ * array of numbers, for a JSONPath and for a legacy path alike.
+ */
 static void calculate(struct bzs_call *call, uint32_t operation, const char *event) {
     /* The grammatical mistake is Redis's, and clients look for it. */
     struct bzs_json_command command = change(operation, event, "does not contains a number");
@@ -168,7 +174,10 @@ static int note_length(void *length, const blitzdb_json_value *value) {
     return 0;
 }
 
-/** The work of a trim follows the elements that it removes, which are few if it keeps an array capped. */
+/**
+ * Returns true if a JSON.ARRTRIM should be offloaded. Its cost depends on the number of elements that it
+ * removes, which is small if the client trims regularly to cap an array.
+ */
 static bool is_long_trim(const struct bzs_call *call) {
     enum { FEW_ELEMENTS = 128 };
     const blitzdb_json_request request = {sizeof request, BLITZDB_JSON_LENGTHS, .path = call->argv[2].data,

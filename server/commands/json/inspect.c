@@ -4,7 +4,9 @@
  */
 #include "commands/json/request.h"
 
-/** Runs a command whose arguments are a key and an optional path. Like Redis, it ignores further ones. */
+/**
+ * Runs a command whose arguments are a key and an optional path. Like Redis, it ignores further arguments.
+ */
 static void run_on_path(struct bzs_call *call, size_t key_index, const struct bzs_json_command *command) {
     blitzdb_json_request request = bzs_json_request(call, key_index + 1);
 
@@ -15,7 +17,9 @@ static void write_kind(struct bzs_reply *reply, const blitzdb_json_value *value)
     bzs_reply_text(reply, bzs_json_kind_name(value->kind));
 }
 
-/** In RESP3, Redis puts the reply into an array of its own, unless it is an error. */
+/**
+ * Runs JSON.TYPE. In RESP3, Redis wraps the reply in an extra array of one element, unless it is an error.
+ */
 static void run_type(struct bzs_call *call) {
     static const struct bzs_json_command command = {
         BLITZDB_JSON_LENGTHS, .write = write_kind, .no_key = BZS_JSON_NULL,
@@ -89,7 +93,10 @@ static void run_arrindex(struct bzs_call *call) {
         bzs_json_run(call, 1, &command, &request);
 }
 
-/** A container is an array that starts with `[` or `{`. A member is its name, followed by its value. */
+/**
+ * Writes a value for JSON.RESP. A JSON array or object becomes a RESP array whose first element is `[` or
+ * `{`. A member of an object is written as its name, followed by its value.
+ */
 static void write_nested(struct bzs_reply *reply, const blitzdb_json_value *value) {
     const bool is_object = value->kind == BLITZDB_JSON_OBJECT;
 

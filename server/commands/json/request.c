@@ -33,7 +33,8 @@ bool bzs_json_is_legacy(const blitzdb_json_request *request) {
 }
 
 bool bzs_json_has_resp3_shape(const struct bzs_call *call) {
-    /* Valkey GLIDE speaks RESP3, but expects the shapes of RESP2, which valkey-json has in both protocols. */
+    /* Valkey GLIDE uses RESP3, but expects the reply layout of RESP2, because valkey-json sends that layout
+     * in both protocols. */
     return call->reply->protocol >= 3 && !bzs_session_is_glide(call->session);
 }
 
@@ -206,7 +207,9 @@ size_t bzs_json_count_branches(struct bzs_slice path) {
     return count;
 }
 
-/** Adds up the approximate size of values, and stops as soon as they count as long. */
+/**
+ * Adds the approximate size of a value to the total in `user`, and stops when the total reaches LONG_BYTES.
+ */
 static int add_size(void *user, const blitzdb_json_value *value) {
     size_t *bytes = user;
 

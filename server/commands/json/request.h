@@ -2,9 +2,10 @@
  * @file
  * @brief Runs a request of the library's json.h for a command, and shapes its reply as Redis does.
  *
- * The reply depends on the syntax of the path. A JSONPath gives an array with a result for each match, which
- * is null if the match has the wrong kind. A legacy path gives one result, or an error if there is none: a
- * read uses the first match, and a change is made to all matches and uses the last.
+ * The reply depends on the syntax of the path. A JSONPath, which starts with `$`, gives an array with a
+ * result for each match, which is null if the match has the wrong kind. Any other path is a legacy path, as
+ * in RedisJSON 1. It gives one result, or an error if there is none. A read returns the result of the first
+ * match. A write changes all matches and returns the result of the last.
  */
 #ifndef BLITZDB_SERVER_JSON_REQUEST_H
 #define BLITZDB_SERVER_JSON_REQUEST_H
@@ -24,13 +25,13 @@ enum bzs_json_failure {
     BZS_JSON_EMPTY_ARRAY,
 };
 
-/** What distinguishes the commands that reply for each match. */
+/** Describes a JSON command that replies with a result for each match of its path. */
 struct bzs_json_command {
     uint32_t operation; /**< a ::blitzdb_json_operation */
     uint32_t kind;      /**< the ::blitzdb_json_kind that a read needs, or 0 for any */
-    /** Writes the result for a match. A read may pass it the values inside the match too. */
+    /** Writes the result for a match. Some reads also call it for each value that is nested in the match. */
     void (*write)(struct bzs_reply *reply, const blitzdb_json_value *value);
-    const char *event;        /**< the keyspace event of a change */
+    const char *event;        /**< the keyspace event of a write, or NULL for a read */
     const char *complaint;    /**< the end of the error for BZS_JSON_NO_SUCH_KIND */
     bool has_no_legacy_reply; /**< a legacy path gets the reply of a JSONPath */
     enum bzs_json_failure no_key;
@@ -41,14 +42,19 @@ struct bzs_json_command {
     } legacy;
 };
 
-/** Returns a request whose path is the argument at `index`, or the legacy root if there is no such argument.
+/**
+ * Returns a request whose path is the argument at `index`, or the legacy root path `.` if there is no such
+ * argument.
  */
 blitzdb_json_request bzs_json_request(const struct bzs_call *call, size_t index);
 
 /** Returns true if the path of a request has the legacy syntax. */
 bool bzs_json_is_legacy(const blitzdb_json_request *request);
 
-/** Returns true if a command gives the reply that Redis has for RESP3, where that has another shape. */
+/**
+ * Returns true if the client gets Redis's RESP3 layout of those JSON replies that differ between RESP2 and
+ * RESP3.
+ */
 bool bzs_json_has_resp3_shape(const struct bzs_call *call);
 
 /** Returns the name of a ::blitzdb_json_kind, as JSON.TYPE shows it. */
@@ -60,7 +66,10 @@ void bzs_json_write_result(struct bzs_reply *reply, const blitzdb_json_value *va
 /** Writes a number as an integer if it is one, and otherwise as a double. */
 void bzs_json_write_number(struct bzs_reply *reply, const blitzdb_json_value *value);
 
-/** Writes one of the failures that need no details of a command. */
+/**
+ * Writes the reply for a failure. BZS_JSON_NO_SUCH_KIND and BZS_JSON_WRONG_KIND are not supported, because
+ * their messages depend on the command.
+ */
 void bzs_json_reply_failure(struct bzs_call *call, enum bzs_json_failure failure, struct bzs_slice path);
 
 /** Returns true if the status is ::BLITZDB_OK. Otherwise it writes the error reply. */
@@ -73,7 +82,10 @@ void bzs_json_run(struct bzs_call *call, size_t key_index, const struct bzs_json
 /** Counts the steps of a path that can have several matches. A `..` counts twice. */
 size_t bzs_json_count_branches(struct bzs_slice path);
 
-/** Returns true if a path may visit or return so much of a key that the call should be offloaded. */
+/**
+ * Returns true if a path may visit or return so much of a document that the call should be offloaded.
+ * `uses_contents` says that the command also reads or removes everything inside the matches.
+ */
 bool bzs_json_is_long(const struct bzs_call *call, struct bzs_slice key, struct bzs_slice path,
                       bool uses_contents);
 
