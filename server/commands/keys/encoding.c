@@ -2,10 +2,10 @@
 
 #include "session/shared/shared.h"
 
-/** Sizes by which Redis chooses a form for a string; clients and tools know them. */
+/** The size limits up to which Redis reports the encodings `int` and `embstr` for a string. */
 enum { INTEGER_SIZE_MAX = 20, EMBEDDED_SIZE_MAX = 44 };
 
-/** True for a value that is an integer in its shortest form, as Redis would keep it. */
+/** Returns true if the key's value is an integer in canonical form, which Redis would encode as `int`. */
 static bool is_integer(struct bzs_call *call, struct bzs_slice key) {
     char value[INTEGER_SIZE_MAX];
     size_t size;
@@ -37,7 +37,10 @@ static int note_list_element(void *user, const blitzdb_element *element) {
     return 0;
 }
 
-/** Reads all elements. Returns false if there are more than `length_max`, or if they cannot be read. */
+/**
+ * Passes all elements to `note`, which fills in `survey_out`. Returns false if there are more than
+ * `length_max` elements, or if they cannot be read.
+ */
 static bool look(struct bzs_call *call, struct bzs_slice key, int64_t length, int64_t length_max,
                  blitzdb_element_fn note, struct value_stats *survey_out) {
     *survey_out = (struct value_stats){0};

@@ -24,7 +24,10 @@ struct dropping {
     blitzdb_status status;
 };
 
-/** Drops an index that a client created. The host program relies on the indexes that it declared. */
+/**
+ * Drops an index if a client created it. Indexes that the program embedding the server declared are kept,
+ * because that program relies on them.
+ */
 static void drop_if_of_client(void *user, const blitzdb_index_info *info) {
     struct dropping *dropping = user;
     if (bzs_schema_note(info->index) == NULL)
@@ -55,8 +58,9 @@ static bool is_async(const struct bzs_call *call) {
 }
 
 /**
- * Drops the indexes and the keys in one section, so that no backup or recovery has the keys without their
- * indexes. An import keeps the indexes, because they were created for the target and not by the source.
+ * Drops the indexes and the keys. It runs in one section, so that no backup or recovery has the keys without
+ * their indexes. A flush that an import replays keeps the indexes, because they were created on this server
+ * and did not come from the import's source.
  */
 static blitzdb_status flush_with_indexes(struct bzs_call *call, const void *user) {
     const uint32_t flags = *(const uint32_t *)user;
@@ -68,8 +72,10 @@ static blitzdb_status flush_with_indexes(struct bzs_call *call, const void *user
     return status == BLITZDB_OK ? blitzdb_flush(call->db, flags) : status;
 }
 
-/** FLUSHDB and FLUSHALL. The keys are gone when the reply comes, and without ASYNC their memory is free too.
- * Returns false after an error reply. */
+/**
+ * Runs FLUSHDB or FLUSHALL. The keys are deleted before the reply is sent. Their memory is freed by then too,
+ * except with ASYNC or in a transaction. Returns false after an error reply.
+ */
 static bool flush(struct bzs_call *call, uint32_t flags) {
     if (call->argc > 1 && !is_async(call) && (call->argc > 2 || !bzs_arg_is(call->argv[1], "sync"))) {
         bzs_reply_syntax_error(call);
@@ -117,7 +123,10 @@ static void run_flushall(struct bzs_call *call) {
     bzs_session_save_flush(call->session);
 }
 
-/** Reads the index of a database into an int; the name ("first") goes into the error reply. */
+/**
+ * Parses a database number. `name` is "first" or "second", for the error message. Returns false after an
+ * error reply.
+ */
 static bool parse_index(struct bzs_call *call, size_t index, const char *name, int *number_out) {
     int64_t number = 0;
 

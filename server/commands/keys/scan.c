@@ -12,10 +12,11 @@
 #include "session/shared/shared.h"
 #include "sharding/router.h"
 
-/** Entries that KEYS looks at in one step; nothing stays locked between the steps. */
+/** The number of entries that KEYS visits in one step. No lock is held between the steps. */
 #define KEYS_STEP 1024
 
-enum { KEYS_AT_ONCE = 256 }; /* Writers may have to wait while this many keys are read. */
+/* The batch size of an ordered scan. Writers may have to wait while one batch is read. */
+enum { KEYS_AT_ONCE = 256 };
 
 /** An ordered scan of the keys that have the literal prefix of a pattern. */
 struct walk {
@@ -26,7 +27,7 @@ struct walk {
     struct bzs_reply last; /**< the last key of the batch */
 };
 
-/** Copies as much as fits of the prefix that all matches share, and returns its size. */
+/** Copies the literal prefix of a glob pattern, truncated to the size of the buffer, and returns its size. */
 static size_t read_prefix(struct bzs_slice pattern, char prefix_out[BZS_SCAN_CURSOR_KEY_MAX]) {
     size_t size = 0;
 
@@ -54,7 +55,10 @@ static void see_key(void *user, const blitzdb_scan_entry *entry) {
     }
 }
 
-/** Scans up to `count` keys in batches. Afterwards `left` is 0 if there may be more keys. */
+/**
+ * Scans up to `count` keys in batches. Afterwards `walk->left` is 0 if there may be more keys. Returns false
+ * if the ordered scan is unavailable or fails.
+ */
 static bool walk_range(struct walk *walk, blitzdb *db, blitzdb_key_range *range, size_t count) {
     for (; count > 0 && walk->left == 0; count -= range->limit) {
         walk->left = range->limit = count < KEYS_AT_ONCE ? count : KEYS_AT_ONCE;
@@ -87,7 +91,8 @@ static bool walk_in_order(struct bzs_scan *scan, const struct bzs_call *call, si
         range.after_size = bzs_scan_cursors_get(scan_cursors, scan->cursor, prefix, after);
         range.after = after;
         is_in_order = range.after_size > 0;
-        /* An ordered scan that cannot continue restarts on the hash tables and stays with them. */
+        /* If an ordered scan cannot continue, it restarts from cursor 0 as a scan of the hash tables, and
+         * remains one until it ends. */
         scan->cursor = 0;
     }
     is_in_order = is_in_order && walk_range(&walk, call->db, &range, count);
@@ -168,8 +173,8 @@ static void run_keys(struct bzs_call *call) {
 }
 
 /**
- * Reads a cursor as strtoull() reads a zero-terminated text, because Redis does: a sign is allowed (minus
- * wraps around), nothing at all is 0.
+ * Parses a cursor by the rules of strtoull(), as Redis does. A sign is allowed, a negative number wraps
+ * around, an empty argument means 0, and a zero byte ends the number.
  */
 static bool parse_cursor(struct bzs_slice argument, uint64_t *cursor_out) {
     size_t i = 0;
@@ -192,7 +197,7 @@ static bool parse_cursor(struct bzs_slice argument, uint64_t *cursor_out) {
     return true;
 }
 
-/** Reads `COUNT number`; false: the error reply has been written. */
+/** Parses the number after COUNT. Returns false after an error reply. */
 static bool parse_count(struct bzs_call *call, size_t index, size_t *count_out) {
     int64_t count = 0;
 

@@ -24,13 +24,13 @@ struct bzs_scan {
     size_t found_count;
 };
 
-/** Reads the cursor in this argument. */
+/** Initializes a scan, and parses its cursor from argument `index`. */
 bool bzs_scan_begin(struct bzs_scan *scan, struct bzs_call *call, size_t index);
 
 /** Parses the options of the scan of this ::blitzdb_type, or those of SCAN for ::BLITZDB_TYPE_NONE. */
 bool bzs_scan_options(struct bzs_scan *scan, struct bzs_call *call, uint32_t type);
 
-/** Replies with the cursor and the results, or with the error. */
+/** Replies with the cursor and the results, or with the error of `status`. It frees the scan's buffer. */
 void bzs_scan_end(struct bzs_scan *scan, struct bzs_call *call, blitzdb_status status);
 
 /** The `is_long` of the scan of a collection. Returns true if both the COUNT and the collection are large. */

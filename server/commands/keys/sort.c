@@ -16,7 +16,7 @@ struct sort {
     blitzdb_sort_options options;
     blitzdb_element *gets; /**< the patterns of `options`, with room for all arguments */
     size_t target;         /**< the argument of STORE; 0 if there is none */
-    bool reads_keys;       /**< a pattern has a star */
+    bool reads_keys;       /**< true if a BY or GET pattern contains `*`, and so names other keys */
     struct bzs_listing *listing;
 };
 
