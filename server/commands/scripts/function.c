@@ -29,7 +29,7 @@ static bool has_none(const struct bzs_call *call) {
     return bzs_function_store_count(call, &counts) && counts.libraries == 0;
 }
 
-/** Loading a library may take up to half a second. */
+/** Always returns true, so that the command is offloaded. Loading a library may take up to half a second. */
 static bool is_always_long(const struct bzs_call *call) {
     (void)call;
     return true;
