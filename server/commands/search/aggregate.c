@@ -7,7 +7,10 @@ struct gathering {
     struct bzs_reply out;
 };
 
-/** Returns what Redis writes if this property is a reducer of a group without numbers, and otherwise NULL. */
+/**
+ * If the property `name` is the result of a numeric reducer, returns the text that Redis gives for a group
+ * without numbers, such as "nan" for AVG. Otherwise it returns NULL.
+ */
 static const char *text_of_no_numbers(const blitzdb_pipeline *pipeline, struct bzs_slice name) {
     static const char *const texts[BLITZDB_REDUCE_FIRST_VALUE + 1] = {
         [BLITZDB_REDUCE_SUM] = "0",   [BLITZDB_REDUCE_MIN] = "inf",      [BLITZDB_REDUCE_MAX] = "-inf",

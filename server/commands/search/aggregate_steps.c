@@ -52,7 +52,7 @@ static bool read_load(struct bzs_steps *steps) {
     return true;
 }
 
-/** Without AS, the result of APPLY is named after its expression. */
+/** Parses an APPLY or FILTER step. Without AS, the result of APPLY is named after its expression. */
 static bool read_expression(struct bzs_steps *steps, uint32_t kind) {
     struct bzs_query_context *context = steps->context;
     blitzdb_step *step = add_step(steps, kind);
@@ -118,7 +118,7 @@ static bool generate_name(struct bzs_query_context *context, struct bzs_slice fu
 /** Reads the arguments of a reducer that follow its property. */
 static bool read_arguments(struct bzs_query_context *context, blitzdb_step_term *term,
                            const struct bzs_slice *words, size_t count) {
-    /* The third argument of QUANTILE is the resolution of Redis's estimate. */
+    /* QUANTILE may have a third argument, the resolution of Redis's estimate. It is accepted and ignored. */
     if (term->reducer == BLITZDB_REDUCE_QUANTILE || term->reducer == BLITZDB_REDUCE_RANDOM_SAMPLE)
         return ((count == 2 || (count == 3 && term->reducer == BLITZDB_REDUCE_QUANTILE)) &&
                 bzs_parse_double(words[1], &term->argument)) ||

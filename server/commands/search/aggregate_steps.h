@@ -17,11 +17,11 @@ struct bzs_steps {
     blitzdb_pipeline pipeline;
     bool has_cursor;
     struct bzs_cursor rows;
-    /* These members belong to the parser. */
+    /* Only the parser uses the following members. */
     blitzdb_step *next_step;
     blitzdb_step_term *next_term;
     blitzdb_step *sort_limit;  /**< the limit of the latest SORTBY, until a LIMIT or a GROUPBY follows */
-    blitzdb_step *early_limit; /**< a LIMIT that the next SORTBY takes as its own */
+    blitzdb_step *early_limit; /**< a LIMIT that also applies to a SORTBY that follows it */
     bool is_sorted, has_max, is_filtered; /**< these describe the steps since the latest SORTBY */
 };
 

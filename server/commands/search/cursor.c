@@ -49,7 +49,10 @@ void bzs_cursor_reply_rows(struct bzs_reply *reply, struct bzs_cursor *rows, uin
     rows->rows_left -= count;
 }
 
-/** As in Redis, a full batch never comes with the cursor 0. Some clients ignore the batch that does. */
+/**
+ * Replies with the next batch and the cursor id. As in Redis, a full batch never comes with the id 0, because
+ * some clients ignore the rows that come with that id. A full last batch gets ::BZS_CURSOR_EMPTY instead.
+ */
 static void reply_batch(struct bzs_reply *reply, struct bzs_cursor *cursor) {
     const bool is_last = cursor->rows_left <= cursor->batch_rows;
     const uint64_t last_id = cursor->rows_left == cursor->batch_rows ? BZS_CURSOR_EMPTY : 0;
@@ -85,8 +88,9 @@ static uint64_t owner_of(const struct bzs_query_context *context) {
 }
 
 /**
- * Returns the owner id under which a cursor is found after its alias has moved. The rights to the former
- * index are not checked again then, so the id changes with every change of the user.
+ * Returns a second owner id, which finds a cursor after the alias that it was opened with has moved to
+ * another index. The user's rights to the former index are not checked again in that case. The id therefore
+ * includes the user's version, so that any change of the ACL user invalidates it.
  */
 static uint64_t alias_owner_of(const struct bzs_query_context *context) {
     const uint64_t version = context->call->session->user->version;
@@ -127,8 +131,8 @@ void bzs_cursor_open(struct bzs_query_context *context, struct bzs_cursor *rows)
 }
 
 /**
- * Reads the arguments and acquires the cursor that they name. For ::BZS_CURSOR_EMPTY, it fills in `empty` and
- * returns that.
+ * Parses the arguments and acquires the cursor that they name. For ::BZS_CURSOR_EMPTY, it fills in `empty`
+ * and returns `empty`. Returns NULL after an error reply, which is `if_absent` for an unknown cursor.
  */
 static struct bzs_cursor *acquire(struct bzs_query_context *context, const char *if_absent,
                                   struct bzs_cursor *empty) {

@@ -21,7 +21,7 @@ void bzs_cursor_reply_rows(struct bzs_reply *reply, struct bzs_cursor *rows, uin
 /** Replies with the first batch, and keeps a copy of any remaining rows for FT.CURSOR. */
 void bzs_cursor_open(struct bzs_query_context *context, struct bzs_cursor *rows);
 
-/** Counts the open cursors. The owner is the caller's user on this index. */
+/** Counts the open cursors. In the result, `of_owner` counts those of the calling user on this index. */
 struct bzs_cursor_counts bzs_cursor_count(const struct bzs_query_context *context);
 
 #endif

@@ -16,7 +16,10 @@ void bzs_explain_query(const blitzdb_search *query, const blitzdb_index *index, 
 /** The size of a buffer for a number or a point. */
 enum { BZS_EXPLAIN_DATUM_SIZE = 2 * BZS_DOUBLE_SIZE + 1 };
 
-/** Returns a datum as text, which may point into the buffer. A point is two doubles. */
+/**
+ * Returns a datum as text, which may be stored in `buffer`. If `is_point` is true, the datum's bytes are read
+ * as the two doubles of a geographic point.
+ */
 struct bzs_slice bzs_explain_datum(const blitzdb_datum *datum, bool is_point,
                                    char buffer[BZS_EXPLAIN_DATUM_SIZE]);
 

@@ -14,7 +14,10 @@ struct bzs_alias_change {
     const char *conflict; /**< the error if the name is taken */
 };
 
-/** Changes an alias and replies. The user must be allowed to change both its former and its new index. */
+/**
+ * Changes an alias and replies. The user must be allowed to change both the index that the alias named before
+ * and the index that it will name.
+ */
 void bzs_alias_change(struct bzs_call *call, const struct bzs_alias_change *change);
 
 #endif

@@ -15,9 +15,13 @@ struct declaration {
     blitzdb_index index;
     blitzdb_field fields[BLITZDB_INDEX_FIELDS_MAX];
     double weights[BLITZDB_INDEX_FIELDS_MAX];
-    blitzdb_search_note *note; /**< with room for stop words */
-    size_t old_count;          /**< the number of fields that the index had before FT.ALTER */
-    bool names_language;       /**< the command has a LANGUAGE option */
+    /**
+     * The search options that are stored with the index. The allocation has room for the stop words after the
+     * struct.
+     */
+    blitzdb_search_note *note;
+    size_t old_count;    /**< the number of fields that the index had before FT.ALTER */
+    bool names_language; /**< the command has a LANGUAGE option */
 };
 
 static bool read_real(struct bzs_query_context *context, double *number_out) {
@@ -27,8 +31,8 @@ static bool read_real(struct bzs_query_context *context, double *number_out) {
 }
 
 /**
- * Consumes the name of one of the numbers from 1 to `last`, and returns the number. Returns 0 if no name
- * matches.
+ * Consumes the next argument if it equals `name_of(n)` for some n from 1 to `last`, and returns n. Returns 0
+ * if no name matches.
  */
 static uint32_t accept_named(struct bzs_query_context *context, const char *(*name_of)(uint32_t),
                              uint32_t last) {
@@ -50,7 +54,7 @@ static bool read_vector_type(struct bzs_query_context *context, blitzdb_field *f
     return true;
 }
 
-/** Reads EF_RUNTIME. A value that is not a count is ignored, as release 0.1.1 did. */
+/** Parses EF_RUNTIME. A value that is not a positive integer is ignored, as in release 0.1.1. */
 static bool read_breadth(struct bzs_query_context *context, double *breadth_out) {
     const struct bzs_slice *text = bzs_query_read_several(context, 1);
     int64_t breadth;
@@ -274,7 +278,7 @@ static bool read_index_option(struct declaration *declaration) {
            bzs_query_unknown(context, "language_field score_field payload_field temporary indexall");
 }
 
-/** Starts from a copy of an existing declaration. */
+/** Initializes `declaration` with a copy of `index`. Returns false after an error reply. */
 static bool begin(struct declaration *declaration, struct bzs_query_context *context,
                   const blitzdb_index *index) {
     *declaration = (struct declaration){.context = context, .index = *index, .old_count = index->field_count};
@@ -302,7 +306,10 @@ static bool adds_first_text(const struct declaration *declaration) {
     return false;
 }
 
-/** Creates the index with this language, which may be NULL, and with new HNSW fields approximate or exact. */
+/**
+ * Creates the index with stemming in `language`, or without stemming if that is NULL. New HNSW fields use
+ * approximate search if `is_approximate` is true, and otherwise exact search.
+ */
 static blitzdb_status create_as(struct declaration *declaration, const char *language, bool is_approximate,
                                 blitzdb_error *error) {
     declaration->index.language = language;
@@ -321,9 +328,9 @@ static blitzdb_status create_as(struct declaration *declaration, const char *lan
 }
 
 /**
- * Creates the index with English stems and approximate vectors by default. A command that worked in 0.1.1
- * must keep working, so these defaults are left out if the database has no stemmer, or if its group may still
- * have a member of that version.
+ * Creates the index with English stemming and approximate vector search by default. A command that worked in
+ * 0.1.1 must keep working, so these defaults are left out if the database has no stemmer, or if its group may
+ * still have a member of that version.
  */
 static blitzdb_status create(struct declaration *declaration, blitzdb_error *error) {
     const struct bzs_server *server = declaration->context->call->server;
@@ -333,7 +340,8 @@ static blitzdb_status create(struct declaration *declaration, blitzdb_error *err
     const char *required = names_english ? NULL : given;
     const char *wanted = given == NULL && has_defaults && adds_first_text(declaration) ? "english" : given;
     blitzdb_status status = create_as(declaration, wanted, has_defaults, error);
-    /* A program that was written for 0.1.1 gives the server that runs in it no stemmer. */
+    /* The stemmer may be missing because the server is embedded in a program that was written for 0.1.1. The
+     * index is then created without English stemming. */
     if (status == BLITZDB_UNSUPPORTED && wanted != required && (!names_english || server->is_guest))
         status = create_as(declaration, required, has_defaults, error);
     if (status != BLITZDB_FORMAT_LIMIT)
@@ -401,7 +409,10 @@ static blitzdb_status alter_alone(struct bzs_call *call, const void *user) {
     return BLITZDB_OK;
 }
 
-/** No other client may alter or drop the index between the reading of its fields and its replacement. */
+/**
+ * Runs FT.ALTER with exclusive access, so that no other client alters or drops the index after its fields are
+ * read and before it is replaced.
+ */
 static void run_alter(struct bzs_call *call) {
     bzs_query_run_alone(call, alter_alone, NULL);
 }

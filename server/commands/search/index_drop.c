@@ -29,7 +29,10 @@ static bool is_same_index(struct bzs_call *call, const struct bzs_query_context 
            (current == context->info->index || refuse_replaced(call));
 }
 
-/** Checks the index and the sharding again until the first key is deleted, because they may have changed. */
+/**
+ * The cancel callback of the deletion. Until the first key is deleted, it checks again that the index has not
+ * been replaced and that the cluster has only one shard. It returns nonzero after an error reply.
+ */
 static int is_refused(void *user) {
     struct deletion *deletion = user;
     deletion->is_answered =

@@ -7,7 +7,7 @@
 /* Redis's defaults for an HNSW graph. No graph is built, so FT.CREATE does not store the given values. */
 enum { HNSW_M = 16, HNSW_EF_CONSTRUCTION = 200 };
 
-/* The number of pairs that the functions below add to the reply. */
+/* The numbers of name-value pairs that the functions below add to the reply. */
 enum { DEFINITION_PAIRS = 4, SIZE_PAIRS = 19, INDEXING_PAIRS = 6, OTHER_PAIRS = 5 };
 
 static void put_text(struct bzs_reply *reply, const char *name, const char *text) {
@@ -30,7 +30,10 @@ static void put_map(struct bzs_reply *reply, const char *name, size_t pairs) {
     bzs_reply_map(reply, pairs);
 }
 
-/** Returns the marks of a field. Those of a field that a program has declared follow from its flags. */
+/**
+ * Returns the marks of a field, which are a bit mask of schema options such as NOSTEM. For an index that was
+ * declared through the library, they are derived from the field's flags.
+ */
 static unsigned marks_of(const blitzdb_index *index, size_t field) {
     const blitzdb_search_note *note = bzs_schema_note(index);
     const uint32_t flags = index->fields[field].flags;

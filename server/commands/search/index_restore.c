@@ -7,7 +7,7 @@
 #include "commands/search/query_context.h"
 #include "protocol/dump/index_list.h"
 
-/** The library builds an index with a unique field before it returns. */
+/** Returns true if the index has a unique field. The library never builds such an index in the background. */
 static bool has_unique_field(const blitzdb_index *index) {
     for (size_t i = 0; i < index->field_count; i++)
         if ((index->fields[i].flags & BLITZDB_FIELD_UNIQUE) != 0)

@@ -22,8 +22,8 @@ enum {
 };
 
 /**
- * A query may run this long even if the server is stopping or its client has closed its side of the
- * connection.
+ * A query is not canceled during its first GRACE_MS, even if the server is stopping or the client has closed
+ * its side of the connection.
  */
 enum { GRACE_MS = 1000 };
 
@@ -97,7 +97,9 @@ static void visit_index(void *user, const blitzdb_index_info *info) {
     visit->context.info = info;
     visit->context.options.declaration = info->index;
     visit->context.query.declaration = info->index;
-    /* A query follows an alias again when it starts, so that it restarts if the alias has moved meanwhile. */
+    /* A write uses the real name of the index. A read keeps the given name, which may be an alias. The
+     * library resolves the alias again when the query starts, and the query restarts if the alias has
+     * moved. */
     if ((visit->context.call->command->flags & BZS_WRITE) != 0)
         visit->context.query.index = info->index->name;
     if (!bzs_rights_refuse_index(visit->context.call, info->index))
@@ -113,14 +115,18 @@ static void visit_named(struct visit *visit) {
     const blitzdb_status status =
         blitzdb_index_describe(call->db, visit->context.query.index, visit_index, visit);
     call->reply->protocol = protocol;
-    /* Redis has other words for this in the commands with a query, and programs look for both. */
+    /* Redis words this error differently in the commands that take a query. The message contains both
+     * wordings, because clients look for either. */
     if (status == BLITZDB_NOT_FOUND && call->command->is_long == bzs_query_is_long)
         bzs_refuse(call, "Unknown index name: no such index");
     else
         bzs_query_succeeded(call, status, NULL);
 }
 
-/** Returns false, without a reply, if another index has taken the name before the query could begin. */
+/**
+ * Runs `work` once on the named index. Returns false, without a reply, if another index took the name before
+ * the query could begin. The caller then retries.
+ */
 static bool try_to_run(struct bzs_call *call, size_t name_at,
                        void (*work)(struct bzs_query_context *context)) {
     struct visit visit = {{.call = call,
@@ -227,7 +233,10 @@ bool bzs_query_unknown(struct bzs_query_context *context, const char *unsupporte
     return false;
 }
 
-/** The stems in an index are those of its own language, so a query cannot choose another one. */
+/**
+ * Parses LANGUAGE. An index stores words that were stemmed in its own language, so a query cannot choose
+ * another language.
+ */
 static bool read_language(struct bzs_query_context *context) {
     const char *own = context->info->index->language;
     struct bzs_slice language;
@@ -340,7 +349,8 @@ static bool refuse_query(struct bzs_call *call, const blitzdb_error *error) {
 bool bzs_query_parse(struct bzs_query_context *context) {
     struct bzs_call *call = context->call;
     blitzdb_error error;
-    /* Dialect 1 has no parameters. Clients of valkey-search send them without naming a dialect. */
+    /* Dialect 1 has no parameters, but clients of valkey-search send parameters without DIALECT. Such a query
+     * is parsed as dialect 2. */
     if (!context->has_dialect && context->options.dialect == 1 && context->options.parameter_count > 0 &&
         memchr(call->argv[2].data, '$', call->argv[2].size) != NULL)
         context->options.dialect = 2;
@@ -438,7 +448,8 @@ bool bzs_query_execute(struct bzs_query_context *context, blitzdb_row_fn fn, voi
         return restart_offloaded(context);
     if (cancellation.error != NULL)
         return bzs_refuse(context->call, cancellation.error);
-    /* The library's message names its own option, and clients know that limit as a setting. */
+    /* The library's message names the option `max_memory_bytes`, but clients know that limit as the setting
+     * `search-memory-limit`. */
     if (status == BLITZDB_TOO_LARGE && strstr(error.text, "max_memory_bytes") != NULL)
         return bzs_refuse(
             context->call,

@@ -19,7 +19,9 @@ static inline blitzdb_bytes bzs_bytes_of_slice(struct bzs_slice slice) {
     return (blitzdb_bytes){slice.data, slice.size};
 }
 
-/** The limits on the items of a counted list and on the bytes of a name. */
+/**
+ * The maximum number of items in a list of the form `count item...`, and the maximum size of a name in bytes.
+ */
 enum { BZS_QUERY_LIST_MAX = 1024, BZS_QUERY_NAME_MAX = 1024 };
 
 /** The state of one command on an index. */
@@ -27,11 +29,11 @@ struct bzs_query_context {
     struct bzs_call *call;
     const blitzdb_index_info *info;
     size_t at;        /**< the next argument; initially the one after the name of the index */
-    size_t option_at; /**< the word that was accepted last */
+    size_t option_at; /**< the index of the option keyword that was consumed last, for error messages */
     size_t reply_size_max;
-    bool is_inline;    /**< the command runs in the event loop and can still be offloaded */
-    bool has_dialect;  /**< the command has a DIALECT option */
-    bool must_restart; /**< another index has taken the name, so the command is parsed and checked again */
+    bool is_inline;         /**< the command runs in the event loop and can still be offloaded */
+    bool has_dialect;       /**< the command has a DIALECT option */
+    bool must_restart;      /**< another index has taken the name, so the command must start again */
     struct bzs_arena arena; /**< freed when the command ends */
     blitzdb_search_options options;
     blitzdb_search *parsed; /**< set by bzs_query_parse() */
@@ -39,10 +41,16 @@ struct bzs_query_context {
     const blitzdb_pipeline *pipeline; /**< the steps that follow the query, or NULL */
 };
 
-/** Finds the index that an argument names. If the user may read all its keys, calls `work`, which replies. */
+/**
+ * Finds the index that argument `name_at` names. If the user may read all keys of that index, it calls
+ * `work`, which must write the reply. Otherwise it writes an error reply.
+ */
 void bzs_query_run(struct bzs_call *call, size_t name_at, void (*work)(struct bzs_query_context *context));
 
-/** Runs a step that replies, while no other client can change an index or an alias. */
+/**
+ * Calls `step` with all locks held, so that no other client can change an index or an alias meanwhile. `step`
+ * must write the reply, unless it returns a failure.
+ */
 void bzs_query_run_alone(struct bzs_call *call,
                          blitzdb_status (*step)(struct bzs_call *call, const void *user), const void *user);
 
@@ -53,19 +61,28 @@ bool bzs_query_may_declare(struct bzs_call *call, const blitzdb_index *index);
  * none. */
 bool bzs_query_may_change(struct bzs_call *call, const char *name);
 
-/** Returns false after an error reply if the cluster is sharded. */
+/**
+ * Returns true if this server holds all keys. If the cluster has several shards, it returns false after an
+ * error reply.
+ */
 bool bzs_query_has_all_keys(struct bzs_call *call);
 
 /**
- * Returns true if all keyspaces are empty. An index then needs no background build, and programs expect
- * FT.INFO to count their next writes at once.
+ * Returns true if all keyspaces are empty. A new index is then built at once instead of in the background,
+ * because clients expect FT.INFO to count their next writes immediately.
  */
 bool bzs_query_is_all_empty(blitzdb *db);
 
-/** Checks the status of a call on an index, and replies to a failure. `error` may be NULL. */
+/**
+ * Returns true if the status of a call on an index is ::BLITZDB_OK, and otherwise writes the error reply.
+ * `error` may be NULL.
+ */
 bool bzs_query_succeeded(struct bzs_call *call, blitzdb_status status, const blitzdb_error *error);
 
-/** Consumes the next argument if it is one of these blank-separated words. Never replies. */
+/**
+ * Consumes the next argument and returns true if it is one of the space-separated `words`. It never writes a
+ * reply.
+ */
 bool bzs_query_accept(struct bzs_query_context *context, const char *words);
 
 /** Replies that the arguments of the last accepted option are invalid, and why. */
@@ -74,7 +91,7 @@ bool bzs_query_refuse(struct bzs_query_context *context, const char *why);
 /** Refuses the next argument: as unsupported if it is one of these words, and otherwise as unknown. */
 bool bzs_query_unknown(struct bzs_query_context *context, const char *unsupported_words);
 
-/** Consumes `count` arguments and returns the first. */
+/** Consumes `count` arguments and returns a pointer to the first of them. */
 const struct bzs_slice *bzs_query_read_several(struct bzs_query_context *context, uint64_t count);
 
 /** Consumes the next argument. */
@@ -105,11 +122,15 @@ const char *bzs_query_name(struct bzs_query_context *context, struct bzs_slice n
 /** Parses the query text in argument 2 into `parsed` and `query`. The options must have been read. */
 bool bzs_query_parse(struct bzs_query_context *context);
 
-/** Returns the field that has this name in the index, or else in the hash or as its JSON path, or NULL. Never
- * replies. */
+/**
+ * Returns the field of the index that has this name. Failing that, it returns the field whose source, a hash
+ * field or a JSON path, has this name, or else NULL. It never writes a reply.
+ */
 const blitzdb_field *bzs_query_field(const struct bzs_query_context *context, struct bzs_slice name);
 
-/** Resolves a name without `@` to the distance column or to a field. The query must have been parsed. */
+/**
+ * Resolves a name, given without its `@`, to the KNN distance or to a field. The query must have been parsed.
+ */
 bool bzs_query_column(struct bzs_query_context *context, struct bzs_slice name, blitzdb_column *column_out);
 
 /**
@@ -118,7 +139,10 @@ bool bzs_query_column(struct bzs_query_context *context, struct bzs_slice name, 
  */
 bool bzs_query_execute(struct bzs_query_context *context, blitzdb_row_fn fn, void *user);
 
-/** Returns true if the collected rows may be sent. Otherwise it frees them. */
+/**
+ * Returns true if the collected rows are within the size limits. Otherwise it frees the rows, and writes an
+ * error reply or offloads the command.
+ */
 bool bzs_query_fits(struct bzs_query_context *context, struct bzs_reply *gathered);
 
 /** Returns true if collecting should stop, because bzs_query_fits() will refuse the rows. */
@@ -128,7 +152,10 @@ bool bzs_query_is_full(const struct bzs_query_context *context, const struct bzs
 void bzs_query_reply_datum(struct bzs_query_context *context, struct bzs_reply *reply,
                            const blitzdb_field *field, const blitzdb_datum *datum);
 
-/** Writes the start of a reply. The caller then writes its `count` items. */
+/**
+ * Writes the start of a query's reply, which includes the `total` number of results. The caller then writes
+ * `count` items.
+ */
 void bzs_query_reply_head(struct bzs_reply *reply, uint64_t total, size_t count);
 
 /**

@@ -12,26 +12,35 @@
 
 #include "base/slice.h"
 
-/** The options of a field as FT.CREATE received them. FT.INFO reports them even where they have no effect. */
+/**
+ * The marks of a field, which are a bit mask of the options that FT.CREATE received for it. FT.INFO reports
+ * these options even if they have no effect.
+ */
 enum bzs_schema_marks {
     BZS_SCHEMA_SORTABLE = 1,
     BZS_SCHEMA_UNF = 2,
     BZS_SCHEMA_NOSTEM = 4,
     BZS_SCHEMA_INDEXMISSING = 8,
     BZS_SCHEMA_WITHSUFFIXTRIE = 16,
-    /** In the first field: FT.ALTER may add stemmed and approximate fields. The indexes of 0.1.1 lack it. */
+    /**
+     * This mark is set only on the first field, and applies to the whole index. It means that new fields get
+     * stemming and approximate vector search by default. Indexes that version 0.1.1 created do not have it.
+     */
     BZS_SCHEMA_HAS_DEFAULTS = 64,
     BZS_SCHEMA_HNSW = 128,
 };
 
-/** The number of the lowest marks that have a keyword in FT.CREATE. */
+/** The number of marks, counted from the lowest bit, that bzs_schema_mark_name() has a keyword for. */
 enum { BZS_SCHEMA_NAMED_MARKS = 4 };
 
 static inline struct bzs_slice bzs_slice_of_bytes(blitzdb_bytes bytes) {
     return (struct bzs_slice){bytes.size > 0 ? bytes.data : "", bytes.size};
 }
 
-/** Returns the note of an index, or NULL if the host program declared the index. */
+/**
+ * Returns the note of an index, or NULL if a program declared the index through the library and not with
+ * FT.CREATE.
+ */
 const blitzdb_search_note *bzs_schema_note(const blitzdb_index *index);
 
 /** Returns the field with this name, or NULL. */
@@ -46,7 +55,7 @@ const char *bzs_schema_metric_name(uint32_t metric);
 /** A type of the components of a vector. */
 struct bzs_vector_type {
     const char *name;
-    uint32_t flag; /**< its ::blitzdb_field_flags */
+    uint32_t flag; /**< the bit of ::blitzdb_field_flags that selects this type, or 0 for FLOAT32 */
     uint32_t size;
 };
 
@@ -56,7 +65,10 @@ const struct bzs_vector_type *bzs_schema_vector_type_named(struct bzs_slice name
 /** Returns the type of a vector field. */
 const struct bzs_vector_type *bzs_schema_vector_type(const blitzdb_field *field);
 
-/** Returns the name of a mark from 1 to ::BZS_SCHEMA_NAMED_MARKS, such as "SORTABLE". */
+/**
+ * Returns the keyword, such as "SORTABLE", of the mark in bit `number - 1`. `number` ranges from 1 to
+ * ::BZS_SCHEMA_NAMED_MARKS.
+ */
 const char *bzs_schema_mark_name(uint32_t number);
 
 #endif

@@ -14,7 +14,7 @@ enum { DEFAULT_LIMIT = 10, DEFAULT_FRAGMENTS = 3, DEFAULT_FRAGMENT_WORDS = 20 };
 struct label {
     struct bzs_slice name;
     const blitzdb_field *field;
-    bool replaces_field; /**< It is shown in place of the hash's field of the same name. */
+    bool replaces_field; /**< The column is shown in place of the hash field with the same name. */
 };
 
 struct search {
@@ -22,14 +22,15 @@ struct search {
     bool is_keys_only, is_descending, has_scores, has_sort_keys;
     const struct bzs_slice *sort_by, *returns; /**< NULL if not given */
     size_t return_count;
-    uint64_t highlighted, summarized; /**< a bit for each field of the index */
+    uint64_t highlighted, summarized; /**< bit masks with one bit for each field of the index */
     struct bzs_slice tags[2];
     struct bzs_summary summary;
     bool has_slop, is_in_order;
-    uint64_t offset, limit; /**< the page */
+    uint64_t offset, limit; /**< the arguments of LIMIT */
     size_t sort_column, score_column;
-    blitzdb_search_condition *conditions; /**< the last one parsed, which is the first of the array */
-    blitzdb_column *columns;              /**< the labelled columns, then the score and the sort column */
+    /** The FILTER and GEOFILTER conditions, with the most recently parsed condition first. */
+    blitzdb_search_condition *conditions;
+    blitzdb_column *columns; /**< the labelled columns, then the score and the sort column */
     struct label *labels;
     size_t label_count;
     struct bzs_reply rows;
@@ -46,8 +47,8 @@ static bool refuse_property(struct bzs_query_context *context, struct bzs_slice 
 }
 
 /**
- * Parses a condition into the array, which is filled from its end because FT.EXPLAIN shows the last condition
- * first.
+ * Parses a FILTER or GEOFILTER option into `search->conditions`. The array is filled from its end, because
+ * FT.EXPLAIN shows the last condition first.
  */
 static bool read_condition(struct search *search, size_t word_count) {
     struct bzs_query_context *context = search->context;
@@ -202,7 +203,10 @@ static bool read_option(struct search *search) {
     return bzs_query_accept(context, "infields") ? read_infields(context) : bzs_query_read_option(context);
 }
 
-/** Returns the largest number of words and phrases that a key can have to match together. */
+/**
+ * Returns the number of words and phrases that a filter requires together. The parts of an OR count as the
+ * largest of them, and the parts of other operators are added up.
+ */
 static size_t count_joined_words(const blitzdb_index *index, const blitzdb_filter *filter) {
     const blitzdb_field *field =
         filter->field != NULL ? bzs_schema_field(index, bzs_slice_of(filter->field)) : NULL;
@@ -217,7 +221,10 @@ static size_t count_joined_words(const blitzdb_index *index, const blitzdb_filte
     return count;
 }
 
-/** Refuses the options that the parsed query cannot honor. The index has no positions of words. */
+/**
+ * Refuses SLOP and INORDER if the query requires several words together, because the index does not store
+ * word positions.
+ */
 static bool check_options(const struct search *search) {
     struct bzs_query_context *context = search->context;
     if ((search->has_slop || search->is_in_order) && context->query.filter != NULL &&
@@ -269,7 +276,8 @@ static bool show(struct search *search, struct bzs_slice name, struct bzs_slice 
         *column = (blitzdb_column){.kind = BLITZDB_COLUMN_VALUE};
     else if (is_highlighted(search, field))
         column->kind = BLITZDB_COLUMN_HIGHLIGHT;
-    else if (field == NULL && index->type == BLITZDB_TYPE_STRING) /* A struct has no other fields. */
+    /* An index over strings reads each value as a C struct, which has only the declared fields. */
+    else if (field == NULL && index->type == BLITZDB_TYPE_STRING)
         return true;
     search->labels[search->label_count++] = (struct label){.name = label, .field = field};
     return true;
@@ -308,8 +316,10 @@ static bool show_returned(struct search *search) {
     return true;
 }
 
-/** Shows the distance and the whole value. As in Redis, a JSON document follows the field that it is sorted
- * by. */
+/**
+ * Selects the columns for a query without RETURN: the KNN distance and the whole value. As in Redis, the
+ * SORTBY field of a JSON document comes before the document.
+ */
 static bool show_all(struct search *search) {
     struct bzs_query_context *context = search->context;
     const blitzdb_index *index = context->info->index;
@@ -370,7 +380,10 @@ static bool has_content(const blitzdb_datum *datum) {
     return datum->kind != BLITZDB_DATUM_NONE || datum->bytes.data != NULL;
 }
 
-/** Writes a text that has the marks of summary.h. */
+/**
+ * Writes a text whose matches are enclosed in ::BZS_SUMMARY_OPEN and ::BZS_SUMMARY_CLOSE, and applies
+ * HIGHLIGHT and SUMMARIZE to it.
+ */
 static void put_marked(struct search *search, const blitzdb_field *field, struct bzs_slice text) {
     static const struct bzs_slice no_tags[2];
     const struct bzs_slice *tags = is_text_in(search, field, search->highlighted) ? search->tags : no_tags;

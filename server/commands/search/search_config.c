@@ -99,7 +99,8 @@ static void run_set(struct bzs_call *call) {
     bzs_config_run_set(&renamed);
 }
 
-/* The commands are not in the category @search, because its users must not raise their own limits. */
+/* FT.CONFIG is not in the ACL category @search, because users with that category must not be able to raise
+ * their own limits. */
 enum { SETTINGS = BZS_ADMIN | BZS_NOSCRIPT | BZS_LOADING | BZS_STALE };
 
 static const struct bzs_command subcommands[] = {

@@ -35,7 +35,9 @@ static size_t find_match(struct bzs_slice text, size_t at) {
     return at;
 }
 
-/** Returns the start of the word at `at`, or of the word that is `count` words earlier, but at least `least`.
+/**
+ * Returns the start of the word that is `count` words before the word at `at`. The result is never below
+ * `least`.
  */
 static size_t go_back(struct bzs_slice text, size_t at, uint64_t count, size_t least) {
     for (; at > least; at--)

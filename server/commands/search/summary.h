@@ -7,7 +7,9 @@
 
 #include "commands/command.h"
 
-/** The marks that the query must put before and after each matching word. Neither occurs in UTF-8. */
+/**
+ * The marks that the query must put before and after each matching word. Neither can occur in valid UTF-8.
+ */
 #define BZS_SUMMARY_OPEN "\xff\xfe"
 #define BZS_SUMMARY_CLOSE "\xff\xfd"
 
@@ -22,8 +24,8 @@ struct bzs_summary {
 void bzs_summary_put_tagged(struct bzs_reply *out, struct bzs_slice text, const struct bzs_slice tags[2]);
 
 /**
- * Works like bzs_summary_put_tagged(), but appends only the first fragments that have a matching word. A text
- * without such a word is represented by its beginning.
+ * Works like bzs_summary_put_tagged(), but appends only the first fragments that have a matching word. If the
+ * text has no matching word, it appends the beginning of the text.
  */
 void bzs_summary_put(struct bzs_reply *out, struct bzs_slice text, const struct bzs_slice tags[2],
                      const struct bzs_summary *summary);
