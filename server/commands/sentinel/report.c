@@ -72,7 +72,10 @@ static struct instance instance_of(const struct bzs_sentinel_report *report,
     return instance;
 }
 
-/** Returns false if the member is not one of the client's other Sentinels. */
+/**
+ * Describes a member as a Sentinel. Returns false if the member is this server, or if it lacks the kind of
+ * port (Sentinel or ordinary) that the client is connected to.
+ */
 static bool find_sentinel(const struct bzs_sentinel_report *report, const struct bzs_raft_peer *peer,
                           struct instance *instance_out) {
     *instance_out = instance_of(report, peer);
@@ -145,7 +148,8 @@ static void reply_fields(struct bzs_reply *reply, struct fields *fields) {
 void bzs_sentinel_report_address(const struct bzs_sentinel_report *report) {
     struct bzs_reply *reply = report->call->reply;
     char digits[BZS_DECIMAL_SIZE];
-    if (!report->master.is_up) { /* Clients then ask the next member, which may be with the majority. */
+    /* The client then asks the next member, which may be in contact with a quorum and know the leader. */
+    if (!report->master.is_up) {
         bzs_reply_null_array(reply);
         return;
     }
@@ -206,7 +210,10 @@ void bzs_sentinel_report_replicas(const struct bzs_sentinel_report *report) {
             reply_replica(report, &report->view.peers[i]);
 }
 
-/** The list is gathered first, because a member may announce its port at any time. */
+/**
+ * The list is collected in a buffer before its length is written, because the length can change at any time
+ * when a member announces its port.
+ */
 void bzs_sentinel_report_sentinels(const struct bzs_sentinel_report *report) {
     struct bzs_reply list = {.protocol = report->call->reply->protocol};
     struct instance sentinel;

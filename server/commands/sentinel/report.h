@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Describes the Raft group in the format of Redis Sentinel. session/shared/sentinel.h has the model.
+ * @brief Describes the Raft group in the format of Redis Sentinel. session/shared/sentinel.h explains the
+ * mapping.
  */
 #ifndef BLITZDB_SERVER_SENTINEL_REPORT_H
 #define BLITZDB_SERVER_SENTINEL_REPORT_H
@@ -8,7 +9,7 @@
 #include "session/call.h"
 #include "session/shared/sentinel.h"
 
-/** What one reply is written from. */
+/** A copy of the group's state, from which one reply is written. */
 struct bzs_sentinel_report {
     struct bzs_call *call;
     struct bzs_sentinel_master master;
@@ -16,23 +17,29 @@ struct bzs_sentinel_report {
     unsigned voters, usable_voters, quorum; /**< A voter is usable unless it has failed. */
 };
 
-/** Takes the current state of the group. The server must be a member of one. */
+/** Fills in a report with the current state of the Raft group. The server must be a member of a group. */
 void bzs_sentinel_report_init(struct bzs_sentinel_report *report, struct bzs_call *call);
 
 /** Replies with the leader's host and port, or with null if there is no leader. */
 void bzs_sentinel_report_address(const struct bzs_sentinel_report *report);
-/** Replies with the fields of the master. Without a leader, the last known one is flagged as down. */
+/**
+ * Replies with the fields of the master. If there is no leader, it reports the last known leader and flags it
+ * as down.
+ */
 void bzs_sentinel_report_master(const struct bzs_sentinel_report *report);
 /** Replies with the fields of each member except the leader. */
 void bzs_sentinel_report_replicas(const struct bzs_sentinel_report *report);
-/** Replies with the fields of each other member that has the kind of port that the client is using. */
+/**
+ * Replies with the fields of each other member that has the kind of port (Sentinel or ordinary) that the
+ * client is connected to.
+ */
 void bzs_sentinel_report_sentinels(const struct bzs_sentinel_report *report);
 /** Replies with this member's id, which is the same as in CLUSTER MYID. */
 void bzs_sentinel_report_id(const struct bzs_sentinel_report *report);
 
 /** Answers ROLE on the Sentinel port. */
 void bzs_sentinel_report_role(struct bzs_call *call);
-/** Answers INFO on the Sentinel port, which tells nothing about the data or the machine. */
+/** Replies to INFO on the Sentinel port. The reply reveals nothing about the data or the machine. */
 void bzs_sentinel_report_info(struct bzs_call *call);
 
 #endif

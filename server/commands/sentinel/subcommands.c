@@ -41,16 +41,20 @@ static bool has_master_changed(const struct bzs_suspension *wait, const struct b
     return (uint64_t)master.since_ms != wait->value || (master.is_up && master.doubted_until_ms == 0);
 }
 
-/** The suspension's `value` is the master's `since_ms`. */
+/**
+ * Suspends a command until the master's state changes. The suspension's `value` is the master's `since_ms`
+ * when the wait began.
+ */
 static const struct bzs_suspend_reason for_leader = {.resumption = BZS_RESUME_DISPATCH,
                                                      .at_shutdown = BZS_SHUTDOWN_WAKES,
                                                      .shown_as = BZS_POSTPONED,
                                                      .is_over = has_master_changed};
 
 /**
- * Postpones the command during an election or while the leader seems to have crashed, and returns true then.
- * Most clients report an error or pause for seconds if they get no master or a dead one. The deadline counts
- * from the loss of the leader, so a member that is cut off from the others soon replies at once.
+ * Postpones the command and returns true during an election, or while the leader seems to have crashed.
+ * Waiting is better than replying, because most clients report an error or pause for seconds if they get no
+ * master or a dead master. The deadline counts from the loss of the leader, so a member that stays cut off
+ * from the others soon stops postponing commands.
  */
 static bool awaits_leader(const struct bzs_sentinel_report *report) {
     struct bzs_call *call = report->call;
@@ -141,7 +145,10 @@ static void reply_to_failover(const struct bzs_suspension *wait, const struct bz
                                "CLUSTER HANDOVER");
 }
 
-/** The suspension's `value` is the id of the old leader. */
+/**
+ * Suspends SENTINEL FAILOVER until there is a new leader. The suspension's `value` is the id of the old
+ * leader.
+ */
 static const struct bzs_suspend_reason for_failover = {.resumption = BZS_RESUME_NOTHING,
                                                        .at_shutdown = BZS_SHUTDOWN_WAKES,
                                                        .shown_as = BZS_POSTPONED,
