@@ -94,7 +94,10 @@ static bool awaits_commit(const struct bzs_call *call) {
     return is_replicated(call) && bzs_long_once_loaded(call);
 }
 
-/** An offloaded command leaves this to its worker, which knows the calling session. */
+/**
+ * Disconnects the clients of deleted users. If the command is offloaded, its worker does this instead,
+ * because only the worker knows the calling session.
+ */
 static void disconnect_deleted_users(const struct bzs_call *call) {
     if (call->session->background == NULL)
         bzs_rights_disconnect_deleted_users(call);
@@ -220,12 +223,12 @@ static void run_deluser(struct bzs_call *call) {
     for (size_t i = 2; !is_replicated(call) && i < call->argc; i++)
         count += bzs_access_delete(&call->server->access, call->argv[i]);
     disconnect_deleted_users(call);
-    /* This also covers a client that has just logged in as a deleted user. */
+    /* The refresh also catches a client that logged in just before its user was deleted. */
     bzs_server_refresh_sessions(call->server);
     bzs_reply_integer(call->reply, count);
 }
 
-/** Random hexadecimal digits that make a password. */
+/** Runs ACL GENPASS, which replies with a password of random hexadecimal digits. */
 static void run_genpass(struct bzs_call *call) {
     int64_t bits = PASSWORD_BITS_DEFAULT;
     unsigned char bytes[PASSWORD_BITS_MAX / 8];
@@ -243,7 +246,7 @@ static void run_genpass(struct bzs_call *call) {
     }
     size_t digits = ((size_t)bits + 3) / 4;
     size_t size = (digits + 1) / 2;
-    for (size_t got = 0; got < size;) { /* a signal may interrupt a long one */
+    for (size_t got = 0; got < size;) { /* A signal may interrupt a large getrandom(). */
         ssize_t more = getrandom(bytes + got, size - got, 0);
         if (more < 0 && errno != EINTR) {
             bzs_reply_error(call->reply, "ERR cannot get random numbers from the system: %s",

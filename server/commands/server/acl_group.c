@@ -5,7 +5,10 @@
 #include "commands/command.h"
 #include "session/shared/group_users.h"
 
-/** Ends a change, and replies if it has failed. */
+/**
+ * Ends a change of the replicated users. Returns true if `status` is ::BLITZDB_OK, and otherwise writes the
+ * error reply.
+ */
 static bool end(struct bzs_call *call, blitzdb_status status) {
     bzs_group_users_end(call->server->group_users);
     if (status == BLITZDB_BUSY)
@@ -19,7 +22,8 @@ static bool end(struct bzs_call *call, blitzdb_status status) {
 }
 
 static bool begin(struct bzs_call *call) {
-    if (call->session->in_exec) /* A transaction holds locks, under which no commit can be awaited. */
+    /* A transaction holds locks, and a thread must not wait for a Raft commit while it holds them. */
+    if (call->session->in_exec)
         return bzs_refuse(call,
                           "ERR Replicated users cannot be changed inside a transaction: send the command "
                           "without MULTI");
@@ -27,7 +31,10 @@ static bool begin(struct bzs_call *call) {
     return status == BLITZDB_OK || end(call, status);
 }
 
-/** Commits and frees a text, and ends the change. An empty text changes nothing. */
+/**
+ * Commits the user definitions in `text` through Raft, frees `text`, and ends the change. `is_whole` means
+ * that they replace all users. An empty text changes nothing.
+ */
 static bool commit(struct bzs_call *call, struct bzs_reply *text, bool is_whole) {
     blitzdb_status status = text->size > 0 || text->failed
                                 ? bzs_group_users_commit(call->server->group_users, text, is_whole)
@@ -36,7 +43,10 @@ static bool commit(struct bzs_call *call, struct bzs_reply *text, bool is_whole)
     return end(call, status);
 }
 
-/** Commits and releases the new version of a user. `is_ready` is false if memory ran out. */
+/**
+ * Commits the new version of a user, and drops the reference to `user`. `is_ready` is false if memory ran
+ * out.
+ */
 static bool commit_user(struct bzs_call *call, struct bzs_user *user, bool is_ready) {
     struct bzs_reply text = {.failed = !is_ready};
     if (is_ready)

@@ -4,8 +4,8 @@
  * (session/shared/group_users.h).
  *
  * These commands are offloaded, because they compute slow hashes and wait for a commit. The functions return
- * true once the change is committed and in force. Otherwise they have replied with an error, unless they say
- * something else.
+ * true once the change is committed and in force. Otherwise they have written an error reply, except where a
+ * function's comment says that the caller must.
  */
 #ifndef BLITZDB_SERVER_ACL_GROUP_H
 #define BLITZDB_SERVER_ACL_GROUP_H
@@ -18,7 +18,7 @@
 bool bzs_acl_group_change(struct bzs_call *call, struct bzs_slice name, struct bzs_user_change *change,
                           bool *is_refused_out);
 
-/** Makes `password` the only password of the default user. NULL means that the user needs none. */
+/** Makes `password` the only password of the default user. NULL means that the user needs no password. */
 bool bzs_acl_group_set_password(struct bzs_call *call, const struct bzs_password *password);
 
 /** Deletes the users that ACL DELUSER names, and counts those that existed. */

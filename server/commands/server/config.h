@@ -7,7 +7,7 @@
 
 #include "commands/command.h"
 
-/** Changes the settings that are named from argument 2 on, and replies. */
+/** Runs CONFIG SET on the pairs of name and value that start at argument 2, and writes the reply. */
 void bzs_config_run_set(struct bzs_call *call);
 
 #endif

@@ -8,12 +8,14 @@
 #include "catalog/declaration.h"
 
 /**
- * Writes the name and documentation of a command. With `has_children`, the caller adds one field for the
- * subcommands.
+ * Writes the name and documentation of a command. If `has_children` is true, the map has room for one more
+ * field, in which the caller must write the subcommands.
  */
 void bzs_document_write(const struct bzs_command *command, bool has_children, struct bzs_reply *reply);
 
-/** Writes a list of arguments as COMMAND DOCS shows it; false, with nothing written, for what cannot be read.
+/**
+ * Writes a list of arguments as COMMAND DOCS shows it. Returns false, and writes nothing, if the notation in
+ * `arguments` cannot be parsed.
  */
 bool bzs_document_write_arguments(const char *arguments, struct bzs_reply *reply);
 

@@ -7,9 +7,9 @@
  *
  * Each step has a sequence number, which is stored atomically with its changes. A client that has lost a
  * reply sends the step again, possibly to a new leader, and the step is skipped if it was applied. A step
- * that does not follow the last one gets the error IMPORTGAP. The next step also gets it after a client has
- * flushed or swapped a database. Once a command of a batch has failed, every step but a later BEGIN gets that
- * command's error.
+ * that does not follow the last one gets the error IMPORTGAP. The next step also gets IMPORTGAP after a
+ * client has flushed or swapped a database. Once a command of a batch has failed, every step but a later
+ * BEGIN gets that command's error.
  *
  * As on a replica of Redis, only the source decides when a key expires. The commands of a batch see expired
  * keys, and maintenance does not remove such keys between BEGIN and END. The deadlines themselves are never
@@ -67,7 +67,7 @@ static blitzdb_status store_state(const struct step *step) {
     return blitzdb_attachment_set(step->db, BZS_IMPORT_STATE_ATTACHMENT, text, strlen(text));
 }
 
-/* Runs `work` in a section. It writes the reply, unless it returns a failure. */
+/* Runs `work` in a section. `work` must write the reply, unless it returns a failure. */
 static void run_step(struct step *step, blitzdb_status (*work)(struct step *step)) {
     struct bzs_call *call = step->call;
     const blitzdb_section_options options = {
@@ -97,7 +97,8 @@ static void run_numbered_step(struct bzs_call *call, blitzdb_status (*work)(stru
         run_step(&step, work);
 }
 
-/* Returns true if the step is the next one. Otherwise it writes the reply. */
+/* Returns true if the step has the next sequence number of the current import. Otherwise it replies with an
+ * error, or with 0 if the step has already been applied. */
 static bool is_next(const struct step *step) {
     const struct state *state = &step->state;
     struct bzs_reply *reply = step->call->reply;
@@ -130,7 +131,8 @@ static blitzdb_status apply(struct step *step) {
     uint64_t clamped = 0;
     if (!is_next(step))
         return BLITZDB_OK;
-    /* The sequence number is stored first, because a batch that has run without it could run again. */
+    /* The sequence number is stored first. If storing it failed after the batch had run, a retry would apply
+     * the batch twice. */
     blitzdb_status status = store_state(step);
     if (status != BLITZDB_OK)
         return status;
@@ -200,7 +202,7 @@ static void run_help(struct bzs_call *call) {
     bzs_reply_help(call, lines);
 }
 
-/* READ counts as a write too, so that it runs on the leader. */
+/* IMPORT READ is declared as a write too, so that it runs on the leader. */
 enum { STEP = BZS_WRITE | BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_MULTI };
 
 static const struct bzs_command import_commands[] = {

@@ -9,7 +9,8 @@
 #include "session/rights.h"
 #include "session/routing.h"
 
-/* The worker's time, while the handlers are told that it is the beginning of 1970. */
+/* The worker's clock settings, which are saved during a replay. A replay sets the clock to the start of 1970,
+ * so that the handlers treat no key as expired. */
 struct saved_time {
     int64_t now_ms, replay_ms;
     bool has_fixed_time;
@@ -33,8 +34,8 @@ static void end_replay(struct bzs_session *session, struct saved_time saved) {
     session->in_exec = false;
 }
 
-/* Returns true for commands on keys. A batch may also read, because PFCOUNT changes the value that it reads.
- */
+/* Returns true if IMPORT may run this command, which must be an ordinary command on keys. A batch may also
+ * contain read-only commands, because PFCOUNT is declared read-only but changes its key. */
 static bool is_allowed(const struct bzs_command *command, bool may_write) {
     if ((command->flags & (BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_MULTI)) != 0 ||
         (command->traits & (BZS_RUNS_SCRIPT | BZS_ON_INDEX)) != 0)
@@ -89,12 +90,14 @@ static bool run_one(struct batch *batch, const struct bzs_slice *argv, size_t ar
     return false;
 }
 
-/* Runs a command that bzs_resp_batch_read() does not take, because it has many arguments or is malformed. */
+/* Parses and runs one command that the fast parser bzs_resp_batch_read() rejects, because the command has
+ * many arguments or is malformed. */
 static bool run_unusual(struct batch *batch, struct bzs_slice commands, size_t *size_out) {
     const struct bzs_resp_limits limits = {commands.size, true};
     struct bzs_resp parser;
     bzs_resp_init(&parser);
-    /* The parser changes only inline commands, which are refused here. */
+    /* Casting away const is safe, because the parser modifies its input only for inline commands, which are
+     * refused here. */
     char *data = (char *)(uintptr_t)commands.data; /* NOLINT(performance-no-int-to-ptr) */
     bool is_parsed = commands.data[0] == '*' &&
                      bzs_resp_next(&parser, data, commands.size, &limits, size_out) == BZS_RESP_COMMAND &&

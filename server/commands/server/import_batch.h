@@ -15,12 +15,15 @@ enum { BZS_IMPORT_ERROR_SIZE = 320 };
 /**
  * Runs write commands that are encoded in RESP, and discards their replies. Returns false at the first
  * command that fails, and describes it in `error_out`.
- * @param clamped_out the number of expiries that were lowered to the limit
+ * @param clamped_out the number of expiries that were lowered to the latest supported time
  */
 bool bzs_import_batch_run(struct bzs_call *call, blitzdb_section *section, struct bzs_slice commands,
                           uint64_t *clamped_out, char error_out[BZS_IMPORT_ERROR_SIZE]);
 
-/** Runs the read-only command that begins at an argument of the call. Its reply is the call's reply. */
+/**
+ * Runs the read-only command that begins at argument `first` of the call, and writes its reply as the call's
+ * reply.
+ */
 void bzs_import_batch_read(struct bzs_call *call, blitzdb_section *section, size_t first);
 
 #endif

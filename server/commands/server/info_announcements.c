@@ -20,7 +20,7 @@ static struct place place_of(const char *host, int port) {
     return place;
 }
 
-/** Returns the size of a member address without its port for members. */
+/** Returns the length of a member address without its `@port` suffix, which is the port for Raft traffic. */
 static int short_size(const char *address) {
     return (int)strcspn(address, "@");
 }

@@ -9,7 +9,7 @@
 #include "scripting/scripts.h"
 #include "session/shared/shared.h"
 
-/** Adds a size twice: in bytes, and under `human_name` in a unit for people. */
+/** Adds a size twice: in bytes under `name`, and in a human-readable unit under `human_name`. */
 static void put_size_as(struct bzs_reply *text, const char *name, const char *human_name, uint64_t size) {
     static const char units[] = "BKMGTPE";
     double scaled = (double)size;
@@ -34,7 +34,7 @@ static void put_growth_as(struct bzs_reply *text, const char *ratio_name, const 
     bzs_info_put_field(text, bytes_name, (struct bzs_slice){digits, size});
 }
 
-/* These derive the names of both fields from a string literal. */
+/* These macros derive the names of both fields from `name`, which must be a string literal. */
 #define PUT_SIZE(text, name, size) put_size_as(text, name, name "_human", size)
 #define PUT_GROWTH(text, name, larger, smaller)                                                              \
     put_growth_as(text, name "_ratio", name "_bytes", larger, smaller)

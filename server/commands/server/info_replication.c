@@ -22,7 +22,7 @@ static void put_followers(const struct bzs_session *session, const struct bzs_gr
     }
 }
 
-/** Returns the lag of this member, or -1 if it has never been up to date. */
+/** Returns the milliseconds since this member was last up to date, or -1 if it has never been up to date. */
 static int64_t lag_ms(const struct bzs_group_view *view) {
     return view->current_ms != 0 ? bzs_clock_ms(BZS_LEASE_CLOCK) - view->current_ms : -1;
 }

@@ -22,8 +22,8 @@ static void add_client(void *user, struct bzs_session *session) {
 }
 
 /**
- * Measuring the buffers visits every session, and some clients call INFO on each new connection. So with many
- * clients, a recent measurement is used again.
+ * Fills in the sizes of the client buffers. Measuring them visits every session, and some clients call INFO
+ * on each new connection. A server with many clients therefore reuses a recent measurement.
  */
 static void report_buffers(struct bzs_server *server, struct bzs_clients_report *report) {
     enum { ALWAYS_MEASURED_CLIENTS = 128, MEASUREMENT_AGE_MAX_MS = 100 };
@@ -46,7 +46,8 @@ static void report_buffers(struct bzs_server *server, struct bzs_clients_report 
 void bzs_clients_report(struct bzs_server *server, struct bzs_clients_report *report_out) {
     *report_out = (struct bzs_clients_report){0};
     report_buffers(server, report_out);
-    /* A session that moved to another worker during this loop could make a sum negative. */
+    /* The lock keeps sessions from moving between workers during this loop, which could make a sum
+     * negative. */
     pthread_rwlock_rdlock(&server->session_moves);
     for (unsigned i = 0; i < server->worker_count; i++) {
         const struct bzs_worker *worker = server->workers[i];

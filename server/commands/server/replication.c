@@ -36,7 +36,10 @@ static void refuse_replication(struct bzs_call *call) {
                                     : "for replication start the servers with the setting 'group'");
 }
 
-/** A replica tries SYNC after PSYNC was refused, so the session remembers what the client is. */
+/**
+ * Refuses a command of a Redis replica. The session is marked as a replica, so that the SYNC that a replica
+ * tries after a failed PSYNC is refused too.
+ */
 static void refuse_replica(struct bzs_call *call) {
     call->session->is_replica = true;
     bzs_reply_error(
@@ -46,7 +49,7 @@ static void refuse_replica(struct bzs_call *call) {
         call->command->name);
 }
 
-/** Returns false for an option that only a replica sends. */
+/** Records one option of REPLCONF in the session. Returns false for an option that only a replica sends. */
 static bool take_sync_option(struct bzs_session *session, struct bzs_slice option, struct bzs_slice value) {
     if (bzs_arg_is(option, "capa")) {
         session->syncs_with_mark |= bzs_arg_is(value, "eof");
@@ -130,7 +133,10 @@ static void run_role(struct bzs_call *call) {
     (bzs_server_follows(call->server) ? reply_as_follower : reply_as_leader)(call, &view);
 }
 
-/** REPLICAOF NO ONE is what the server does anyway. */
+/**
+ * Runs REPLICAOF. A standalone server accepts only NO ONE, which changes nothing because the server is never
+ * a replica.
+ */
 static void run_replicaof(struct bzs_call *call) {
     int64_t port;
     if (is_member(call))
