@@ -29,7 +29,10 @@ bool bzs_geo_unit(struct bzs_call *call, size_t index, double *unit_m_out) {
     return *unit_m_out > 0 || bzs_refuse(call, "ERR unsupported unit provided. please use M, KM, FT, MI");
 }
 
-/** Writes what printf() writes for "%.17f", with integers, which is ten times as fast. */
+/**
+ * Formats `degrees` exactly as printf() does with "%.17f". It uses integer arithmetic, which is ten times as
+ * fast.
+ */
 static size_t format_degrees(double degrees, char text[BZS_DOUBLE_SIZE]) {
     const uint64_t scale = UINT64_C(100000000000000000);
     int exponent;
@@ -41,7 +44,8 @@ static size_t format_degrees(double degrees, char text[BZS_DOUBLE_SIZE]) {
 
     __extension__ const unsigned __int128 exact = (unsigned __int128)(uint64_t)(fraction * 0x1p53) * scale,
                                           half = (unsigned __int128)1 << (shift - 1);
-    const uint64_t scaled = (uint64_t)((exact + half - 1 + (exact >> shift & 1)) >> shift); /* ties to even */
+    /* Ties are rounded to even. */
+    const uint64_t scaled = (uint64_t)((exact + half - 1 + (exact >> shift & 1)) >> shift);
     size_t point = signbit(degrees) ? 1 : 0;
 
     text[0] = '-';
@@ -49,7 +53,9 @@ static size_t format_degrees(double degrees, char text[BZS_DOUBLE_SIZE]) {
 
     const size_t size = point + bzs_format_integer((int64_t)(scale + scaled % scale), text + point);
 
-    text[point] = '.'; /* The point replaces the 1 that preserved the leading zeros of the fraction. */
+    /* The fraction was printed with a leading 1 to keep its leading zeros. The decimal point overwrites that
+     * 1. */
+    text[point] = '.';
     return size;
 }
 
@@ -74,7 +80,9 @@ void bzs_geo_reply_distance(struct bzs_reply *reply, double distance) {
     size_t point = bzs_format_integer(scaled / 10000, text);
     size_t size = point + bzs_format_integer(10000 + scaled % 10000, text + point);
 
-    text[point] = '.'; /* The point replaces the 1 that preserved the leading zeros of the fraction. */
+    /* The fraction was printed with a leading 1 to keep its leading zeros. The decimal point overwrites that
+     * 1. */
+    text[point] = '.';
     bzs_reply_bulk(reply, text, size);
 }
 
@@ -135,7 +143,7 @@ static void show_places(struct bzs_call *call, void (*reply_place)(struct bzs_re
     blitzdb_geo_point few[BZS_ELEMENTS_INLINE];
     blitzdb_geo_point *points = count <= BZS_ELEMENTS_INLINE ? few : malloc(count * sizeof(*points));
 
-    few[0].longitude = NAN; /* for a command that names no member */
+    few[0].longitude = NAN; /* look_up() reads the first point even if the command names no member. */
     if (points == NULL) {
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
     } else if (look_up(call, points)) {

@@ -10,7 +10,7 @@
 
 /** Parses a longitude and the latitude after it. */
 bool bzs_geo_point(struct bzs_call *call, size_t index, blitzdb_geo_point *point_out);
-/** Parses the name of a unit, and returns its length in metres. */
+/** Parses the name of a unit, and stores the unit's length in metres in `unit_m_out`. */
 bool bzs_geo_unit(struct bzs_call *call, size_t index, double *unit_m_out);
 
 void bzs_geo_reply_point(struct bzs_reply *reply, blitzdb_geo_point point);

@@ -4,7 +4,10 @@
 
 #include "base/floating.h"
 
-/** With the C library's functions, STOREDIST stores the same bits as Redis does on this machine. */
+/**
+ * The search uses the C library's trigonometric functions, so that STOREDIST stores exactly the same
+ * distances as Redis on the same machine.
+ */
 static const blitzdb_geo_math libm = {sin, cos, asin};
 
 /**
@@ -76,8 +79,8 @@ static bool parse_circle(struct parser *parser) {
 }
 
 /**
- * Redis does not check the radius and the unit if the key is absent. They are used if the key appears
- * meanwhile.
+ * Parses the radius and the unit without reporting errors, because Redis does not check them if the key is
+ * absent. The values are still needed in case another client creates the key before the search.
  */
 static bool parse_circle_without_errors(struct parser *parser) {
     const struct bzs_slice *words = &parser->call->argv[take(parser, 2)];
@@ -212,7 +215,8 @@ bool bzs_geo_query_parse(struct bzs_geo_query *query, struct bzs_call *call, enu
         if (!parse_option(&parser, form))
             return false;
     query->search.flags |= parser.order | (parser.stores_distance ? BLITZDB_GEO_STORE_DISTANCE : 0);
-    /* The member's position was already read from `source`, which the search reads too. */
+    /* A search that stores nothing runs on `source`, from which the centre has already been read, so it need
+     * not look up the member again. */
     if (query->target == 0) {
         query->search.member = NULL;
         query->search.member_size = 0;

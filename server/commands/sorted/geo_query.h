@@ -28,7 +28,8 @@ size_t bzs_geo_query_source(const struct bzs_call *call, enum bzs_geo_form form)
 
 /**
  * Parses the arguments. Returns false after an error reply. `source` is the handle of a read view of the key.
- * It is needed because the centre may be a member, and because it decides which error is reported.
+ * The parser needs the view because the centre may be a member, and because the error to report depends on
+ * whether the key exists and on its type.
  */
 bool bzs_geo_query_parse(struct bzs_geo_query *query, struct bzs_call *call, enum bzs_geo_form form,
                          blitzdb *source);

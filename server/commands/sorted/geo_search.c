@@ -10,14 +10,15 @@
 
 enum {
     SMALL_COUNT_MAX = 256, /* A search with a larger COUNT is unlikely to end within its work limit. */
-    TRIAL_WORK_MAX = 512,  /* This limits a search that is run only to find out whether the call is long. */
+    /* The work limit of a trial search, which only finds out whether the call is long. */
+    TRIAL_WORK_MAX = 512,
 };
 
 struct search {
     struct bzs_call *call;
     enum bzs_geo_form form;
     struct bzs_geo_query query;
-    uint64_t count, written; /**< the results in all, and those written so far */
+    uint64_t count, written; /**< the total number of results, and the number written so far */
 };
 
 static int reply_member(void *user, const blitzdb_geo_member *member) {
@@ -40,7 +41,10 @@ static int reply_member(void *user, const blitzdb_geo_member *member) {
     return 0;
 }
 
-/** Returns true if the handler itself finds out whether the call is long, which avoids the estimate. */
+/**
+ * Returns true if the handler tries the search in the event loop with a work limit, and offloads the call if
+ * it reaches that limit. is_long() then needs no estimate.
+ */
 static bool is_tried_inline(const struct bzs_call *call) {
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
     const bool has_target = bzs_keys_find(call->command, call->argv, call->argc, ranges) > 1;
@@ -61,7 +65,9 @@ static bool is_crowded(const struct search *search, blitzdb *source) {
            total >= BZS_LONG_ELEMENTS;
 }
 
-/** Counts the lookup of the source. An attempt that offloads the call skips this, so the lookup counts once.
+/**
+ * Counts the lookup of the source key as a hit or a miss. It is not called when the handler offloads the
+ * command, because the handler then runs again and would count twice.
  */
 static void note_read(const struct search *search) {
     struct bzs_call *call = search->call;

@@ -8,7 +8,10 @@
 
 static const char not_an_integer[] = "ERR value is not an integer or out of range";
 
-/** What the name of a command implies: a ::blitzdb_range_kind combined with these flags. */
+/**
+ * The form of range that a command's name implies. It is a ::blitzdb_range_kind, combined with the flags
+ * REVERSED and STORED.
+ */
 enum form {
     BY_OPTIONS = BLITZDB_RANGE_ALL,
     BY_RANK = BLITZDB_RANGE_RANK,
@@ -19,7 +22,10 @@ enum form {
     STORED = 8, /**< a target key precedes the source key */
 };
 
-/** The parsed arguments. The parsing functions write no reply, and return the error or NULL. */
+/**
+ * The parsed arguments of a range command. The parse functions below write no reply, and return the error
+ * message or NULL.
+ */
 struct request {
     struct bzs_slice key;
     blitzdb_range range;
@@ -119,7 +125,7 @@ static const char *parse(const struct bzs_call *call, unsigned form, struct requ
     return error != NULL ? error : (has_bounds ? parse_bounds : parse_ranks)(call->argv + key + 1, request);
 }
 
-/** Returns false after an error reply. */
+/** Parses the arguments into `request_out`. Returns false after an error reply. */
 static bool read_request(struct bzs_call *call, unsigned form, struct request *request_out) {
     const char *error = parse(call, form, request_out);
 

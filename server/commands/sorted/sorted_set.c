@@ -17,7 +17,8 @@ static unsigned option_of(struct bzs_slice word) {
     } options[] = {{"nx", BLITZDB_ONLY_NEW},  {"xx", BLITZDB_ONLY_EXISTING},  {"gt", BLITZDB_ONLY_GREATER},
                    {"lt", BLITZDB_ONLY_LESS}, {"ch", BZS_ADD_COUNTS_CHANGED}, {"incr", BZS_ADD_INCREMENTS}};
 
-    if (word.size == 0 || word.data[0] <= '9') /* This is probably a score. */
+    /* A word that begins with a digit, a sign or a point is a score, not an option. */
+    if (word.size == 0 || word.data[0] <= '9')
         return 0;
     for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
         if (bzs_arg_is(word, options[i].word))
@@ -69,7 +70,8 @@ static void increment(struct bzs_call *call, const blitzdb_element *member, unsi
     } else if (status == BLITZDB_NOT_A_NUMBER) {
         bzs_reply_error(call->reply, "ERR resulting score is not a number (NaN)");
     } else if (bzs_data_succeeded(call, status)) {
-        bzs_reply_double(call->reply, outcome.added > 0 ? member->score : sum); /* This preserves -0. */
+        /* A new member's score is returned as given, because adding it to 0 would turn -0 into 0. */
+        bzs_reply_double(call->reply, outcome.added > 0 ? member->score : sum);
         if (outcome.added + outcome.updated > 0)
             bzs_call_changed(call, BZS_EVENTS_ZSET, "zincr", key);
     }
