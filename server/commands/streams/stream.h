@@ -15,7 +15,7 @@ static inline blitzdb_stream_reader bzs_stream_reader(const struct bzs_slice *na
     return (blitzdb_stream_reader){names[0].data, names[0].size, names[1].data, names[1].size};
 }
 
-/** True if the argument is this word, and another one follows. */
+/** Returns true if argument `index` is this word and is not the last argument. */
 static inline bool bzs_stream_option_is(const struct bzs_call *call, size_t index, const char *word) {
     return index + 1 < call->argc && bzs_arg_is(call->argv[index], word);
 }
@@ -29,7 +29,10 @@ bool bzs_stream_count(struct bzs_call *call, size_t index, uint64_t *count_out);
 /** Returns true if the word is KEEPREF, DELREF or ACKED, and adds its ::blitzdb_stream_flags. */
 bool bzs_stream_policy(struct bzs_slice word, uint32_t *flags);
 
-/** Checks that a group exists, or only the stream if the name is NULL. */
+/**
+ * Returns ::BLITZDB_OK if the consumer group exists. If `group.data` is NULL, it checks only that the stream
+ * exists.
+ */
 blitzdb_status bzs_stream_find(const struct bzs_call *call, struct bzs_slice key, struct bzs_slice group);
 
 /** Works like bzs_data_succeeded(), but replies with `-NOGROUP` if the key or the group was not found. */
@@ -42,14 +45,14 @@ bool bzs_stream_found(struct bzs_call *call, blitzdb_status status, struct bzs_s
  */
 bool bzs_stream_found_which(struct bzs_call *call, blitzdb_status status, const char *no_key_error);
 
-/** Sends the event for a consumer that a delivery or a claim has created. */
+/** Sends the event `xgroup-createconsumer` if a read or a claim has created a consumer. */
 void bzs_stream_delivered(const struct bzs_call *call, struct bzs_slice key,
                           const blitzdb_stream_outcome *outcome);
 
 /** Begins the next item of a listing, and returns the buffer to write it to. */
 struct bzs_reply *bzs_stream_next_item(struct bzs_listing *listing);
 
-/** A ::blitzdb_stream_entry_fn; `user` is a ::bzs_listing. */
+/** Adds an entry to the reply. It is a ::blitzdb_stream_entry_fn whose `user` is a ::bzs_listing. */
 int bzs_stream_show_entry(void *user, blitzdb_stream_entry *entry);
 
 /** Returns true if this argument exists and is a count small enough for the event loop. */

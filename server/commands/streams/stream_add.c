@@ -8,10 +8,9 @@
 
 enum { TRIMS = BLITZDB_STREAM_MAX_LENGTH | BLITZDB_STREAM_MIN_ID };
 
-/*
- * For trimming with `~`: the entries per step if both `stream-node-max-*` settings are 0, and the limits on
- * steps and entries if LIMIT is not given.
- */
+/* Trimming with `~` removes entries in whole steps, which correspond to the nodes of Redis's radix tree.
+ * STEP_DEFAULT is the number of entries in a step if both `stream-node-max-*` settings are 0. Without LIMIT,
+ * one command removes at most STEPS_MAX steps and TRIMMED_MAX entries. */
 enum { STEP_DEFAULT = 100, STEPS_MAX = 100, TRIMMED_MAX = 1000000 };
 
 /** The options of XADD and XTRIM during parsing. */
@@ -76,7 +75,9 @@ static bool complete_options(struct bzs_call *call, bool adds, struct options *o
                           "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy");
     if ((trim->flags & TRIMS) == 0 && !adds)
         return bzs_refuse(call, "ERR syntax error, XTRIM must be called with a trimming strategy");
-    if (!options->is_approximate) /* An append-only file of Redis may have LIMIT after `=`. */
+    /* An import accepts LIMIT without `~`, because Redis may write LIMIT after `=` to its append-only
+     * file. */
+    if (!options->is_approximate)
         return !options->has_limit || call->session->worker->replay_ms != 0 ||
                bzs_refuse(call, "ERR syntax error, LIMIT cannot be used without the special ~ option");
     int64_t step = call->server->config->stream_step;
@@ -84,7 +85,7 @@ static bool complete_options(struct bzs_call *call, bool adds, struct options *o
     trim->step_bytes = (uint64_t)call->server->config->stream_step_bytes;
     if (!options->has_limit)
         trim->limit = trim->step < TRIMMED_MAX / STEPS_MAX ? STEPS_MAX * trim->step : TRIMMED_MAX;
-    if (step == 0 && trim->step_bytes != 0) /* only the bytes limit a step */
+    if (step == 0 && trim->step_bytes != 0) /* Only the size in bytes limits a step. */
         trim->step = TRIMMED_MAX;
     return true;
 }
@@ -183,7 +184,7 @@ static bool read_ids(struct bzs_call *call, blitzdb_stream_info *wanted) {
     return is_valid;
 }
 
-/** Replies to an id that is smaller than that of an entry, which may have been removed. */
+/** Writes the error for an XSETID whose id is smaller than the id of an existing or deleted entry. */
 static void refuse_id(struct bzs_call *call, blitzdb_stream_id id) {
     struct bzs_slice key = call->argv[1];
     blitzdb_stream_info info;

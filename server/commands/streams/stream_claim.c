@@ -8,7 +8,7 @@
 /** The parsed arguments and the reply of XCLAIM or XAUTOCLAIM. */
 struct claim {
     blitzdb_stream_delivery delivery;
-    const blitzdb_stream_id *ids; /**< NULL for XAUTOCLAIM, which searches */
+    const blitzdb_stream_id *ids; /**< NULL for XAUTOCLAIM, which finds the entries itself */
     size_t count;
     blitzdb_stream_outcome outcome;
     struct bzs_listing listing;

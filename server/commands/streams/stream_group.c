@@ -81,7 +81,10 @@ static void run_setid(struct bzs_call *call) {
     }
 }
 
-/** Replies with `number` if something was done, and with 0 if there was nothing to do. */
+/**
+ * Replies with `number` and sends `event` if the subcommand changed something. The reply is 0 if there was
+ * nothing to do, and an error after a failure.
+ */
 static void reply_done(struct bzs_call *call, blitzdb_status status, const char *event, uint64_t number) {
     if (status == BLITZDB_CONDITION_FAILED) {
         bzs_reply_integer(call->reply, 0);

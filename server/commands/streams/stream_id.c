@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/** Redis accepts leading blanks, a plus sign and zeros in an id, although not in other numbers. */
+/** Redis accepts leading spaces, a plus sign and leading zeros in an id, although not in other numbers. */
 bool bzs_stream_id_parse_part(struct bzs_slice text, uint64_t *part_out) {
     size_t at = 0;
     uint64_t part = 0;

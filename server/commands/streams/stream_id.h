@@ -35,10 +35,13 @@ bool bzs_stream_id_parse(struct bzs_slice text, uint64_t sequence, blitzdb_strea
 
 bool bzs_arg_stream_id(struct bzs_call *call, size_t index, blitzdb_stream_id *id_out);
 
-/** Parses a bound of a range: an id, `-`, `+`, or `(id` for an exclusive bound. */
+/**
+ * Parses a bound of a range: an id, `-`, `+`, or `(id` for an exclusive bound. `is_last` is true for the
+ * upper bound. The result is always an inclusive bound.
+ */
 bool bzs_arg_stream_bound(struct bzs_call *call, size_t index, bool is_last, blitzdb_stream_id *id_out);
 
-/** Parses both bounds into a span. */
+/** Parses the lower bound in argument `first` and the upper bound in argument `last` into `span`. */
 bool bzs_arg_stream_span(struct bzs_call *call, size_t first, size_t last, blitzdb_stream_span *span);
 
 void bzs_reply_stream_id(struct bzs_reply *reply, blitzdb_stream_id id);

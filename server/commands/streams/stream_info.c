@@ -2,7 +2,7 @@
  * @file
  * @brief XINFO and XPENDING, which report the progress of groups and consumers.
  *
- * A reply takes many reads, so all of them use one read view.
+ * One reply needs many reads of the stream. They all use the same read view, so that the reply is consistent.
  */
 #include "commands/streams/stream.h"
 
@@ -27,7 +27,10 @@ struct list {
     uint64_t count;
 };
 
-/** Returns false if the stream cannot be read. The caller must call end() in either case. */
+/**
+ * Opens a read view of the stream. Returns false if the stream cannot be read. The caller must call end() in
+ * either case.
+ */
 static bool begin(struct report *report, struct bzs_call *call, struct bzs_slice key) {
     uint32_t type = BLITZDB_TYPE_NONE;
     *report = (struct report){.call = call,
@@ -225,8 +228,8 @@ static int show_full_group(void *list, const blitzdb_stream_group *group) {
 }
 
 /**
- * Writes the first fields of XINFO STREAM. There is no radix tree, but clients need its two fields, which
- * therefore report the number of entries in hundreds.
+ * Writes the first fields of XINFO STREAM. Clients expect `radix-tree-keys` and `radix-tree-nodes`, but there
+ * is no radix tree. These fields therefore describe a tree with one key for every 100 entries.
  */
 static void begin_stream(const struct report *report, size_t fields) {
     const blitzdb_stream_info *info = &report->info;

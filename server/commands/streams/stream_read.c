@@ -19,7 +19,8 @@
 
 /** The parsed arguments of XREAD or XREADGROUP. */
 struct reading {
-    struct bzs_wake_condition condition; /**< the ids come after its keys */
+    /** In the arguments, the ids follow the range of keys that this condition names. */
+    struct bzs_wake_condition condition;
     uint64_t limit;
     uint32_t flags;
     blitzdb_stream_cursor *cursors; /**< one for each key */
@@ -79,7 +80,7 @@ static size_t id_index(const struct bzs_wake_condition *condition, size_t i) {
     return condition->first + condition->count + i;
 }
 
-/** Returns the id that was given for a key if it is a single character, and otherwise 0. */
+/** Returns the id argument of key `i` if it is a single character, such as `$` or `>`, and otherwise 0. */
 static char sign_of(const struct bzs_call *call, const struct bzs_wake_condition *condition, size_t i) {
     struct bzs_slice id = call->argv[id_index(condition, i)];
     return id.size == 1 ? id.data[0] : '\0';
@@ -120,7 +121,10 @@ static bool account_key(struct bzs_call *call, const struct bzs_wake_condition *
     return !is_failure(call, status) || bzs_stream_found(call, status, key, call->argv[condition->group]);
 }
 
-/** Replies to a bad id. As in Redis, an error of its key or of an earlier key takes precedence. */
+/**
+ * Writes the error for the invalid id of key number `bad`. As in Redis, an error about that key or an earlier
+ * key takes precedence.
+ */
 static void refuse_id(struct bzs_call *call, const struct bzs_wake_condition *condition, size_t bad) {
     const struct bzs_slice group =
         is_in_group(call) ? call->argv[condition->group] : (struct bzs_slice){NULL, 0};
@@ -147,8 +151,8 @@ static void refuse_id(struct bzs_call *call, const struct bzs_wake_condition *co
 struct key_listing {
     struct bzs_call *call; /**< the keys are written to its reply */
     const blitzdb_stream_cursor *cursors;
-    size_t passed;              /**< cursors that were written or left out */
-    size_t shown;               /**< cursors that were written */
+    size_t passed;              /**< the number of cursors that were written or left out */
+    size_t shown;               /**< the number of cursors that were written */
     struct bzs_listing entries; /**< the entries of the last key that was written */
 };
 
@@ -162,7 +166,10 @@ static void begin_key(struct key_listing *keys, const blitzdb_stream_cursor *cur
     keys->shown++;
 }
 
-/** Writes the keys before `end`. A request for pending entries is answered even if there are none. */
+/**
+ * Begins the reply item of each remaining key before index `end`. A key without entries is left out, unless
+ * XREADGROUP asked for the consumer's pending entries.
+ */
 static void pass_keys(struct key_listing *keys, size_t end) {
     for (; keys->passed < end; keys->passed++) {
         const blitzdb_stream_cursor *cursor = &keys->cursors[keys->passed];
@@ -178,7 +185,10 @@ static int show_entry(void *user, size_t cursor_index, blitzdb_stream_entry *ent
     return bzs_stream_show_entry(&keys->entries, entry);
 }
 
-/** Reads the streams, writes them to the call's reply, and counts those that it wrote. */
+/**
+ * Reads the streams and writes their entries to the call's reply. `shown_out` receives the number of streams
+ * in the reply.
+ */
 static blitzdb_status list_keys(struct bzs_call *call, const struct reading *reading, size_t *shown_out) {
     const blitzdb_stream_reader reader = bzs_stream_reader(&call->argv[reading->condition.group]);
     const blitzdb_stream_read_options options = {.struct_size = sizeof(options),
@@ -248,7 +258,10 @@ static void account_read(const struct bzs_call *call, const struct reading *read
     }
 }
 
-/** Replies, perhaps with an error. Returns false, without a reply, if there is nothing to read. */
+/**
+ * Reads the streams, writes the reply or an error, and returns true. Returns false, without a reply, if there
+ * is nothing to read.
+ */
 static bool answer(struct bzs_call *call, const struct reading *reading) {
     uint64_t start = bzs_reply_stream_end(call->reply);
     for (size_t i = 0; i < reading->condition.count; i++)
@@ -290,7 +303,8 @@ static void await_entries(struct bzs_call *call, struct reading *reading) {
             argv[id_index(condition, i)] = bzs_slice_of(text);
         }
     }
-    call->session->worker->input_size = 0; /* The arguments must be copied, since not all are in the input. */
+    /* This forces the arguments to be copied, because the resolved ids are not in the input buffer. */
+    call->session->worker->input_size = 0;
     if (!bzs_wake_when_ready(&resolved, condition))
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
     free(argv);
@@ -335,7 +349,10 @@ static uint64_t count_pending(const struct bzs_call *call, const struct bzs_wake
     return status == BLITZDB_OK ? count : 0;
 }
 
-/** Counts the entries that are new to the call's group. For a short stream, it returns the length instead. */
+/**
+ * Counts the entries that have not been delivered to the call's consumer group. For a short stream, it
+ * returns the stream's length, which is a cheaper upper bound.
+ */
 static uint64_t estimate_undelivered(const struct bzs_call *call, const struct bzs_wake_condition *condition,
                                      struct bzs_slice key) {
     blitzdb_stream_id after;

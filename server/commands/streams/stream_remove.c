@@ -16,7 +16,7 @@ struct removal {
 static blitzdb_status apply(const struct bzs_call *call, const struct removal *removal,
                             const struct bzs_stream_ids *ids, blitzdb_stream_outcome *outcome_out) {
     struct bzs_slice key = call->argv[1], group = removal->group;
-    if (ids->count < removal->count) /* An error in the key takes precedence over an invalid id. */
+    if (ids->count < removal->count) /* An error about the key takes precedence over an invalid id. */
         return bzs_stream_find(call, key, group);
     if (group.data == NULL)
         return blitzdb_stream_remove(call->db, key.data, key.size, ids->count, ids->list, removal->flags,
@@ -60,7 +60,9 @@ static void run_xack(struct bzs_call *call) {
     remove_ids(call, &(struct removal){.group = call->argv[2], .first = 3, .count = call->argc - 3});
 }
 
-/** Parses a policy and `IDS count id...`, in any order. Returns false after an error reply. */
+/**
+ * Parses KEEPREF, DELREF or ACKED, and `IDS count id...`, in any order. Returns false after an error reply.
+ */
 static bool read_removal(struct bzs_call *call, size_t at, struct removal *removal) {
     for (bool has_policy = false; at < call->argc; at++) {
         int64_t count;
