@@ -18,7 +18,7 @@ struct program {
     bool writes;
 };
 
-/** "u1" to "u63" and "i1" to "i64"; false: the error reply has been written. */
+/** Parses a type from "u1" to "u63" or from "i1" to "i64". Returns false after an error reply. */
 static bool parse_type(struct bzs_call *call, struct bzs_slice text, blitzdb_bitfield *field) {
     int64_t width = 0;
     bool is_signed = text.size > 0 && text.data[0] == 'i';
@@ -69,7 +69,7 @@ static size_t parse_operation(struct bzs_call *call, size_t index, blitzdb_bitfi
     return bzs_arg_integer(call, index + 3, &field->value) ? 4 : 0;
 }
 
-/** Reads all arguments behind the key; false: the error reply has been written. */
+/** Parses all arguments after the key. Returns false after an error reply. */
 static bool parse_program(struct bzs_call *call, struct program *program) {
     uint32_t overflow = BLITZDB_BITFIELD_WRAP;
     for (size_t i = 2, taken = 0; i < call->argc; i += taken) {
@@ -89,7 +89,7 @@ static bool parse_program(struct bzs_call *call, struct program *program) {
     return true;
 }
 
-/** Returns false after replying with an error. */
+/** Runs the parsed operations and stores their results in `program`. Returns false after an error reply. */
 static bool execute(struct bzs_call *call, const struct program *program, bool may_write) {
     const struct bzs_slice key = call->argv[1];
     int changed = 0;

@@ -72,7 +72,8 @@ static bool parse_range(struct bzs_call *call, bool is_count, blitzdb_bitmap_ran
         return bzs_refuse(call, "ERR syntax error");
     if (index < call->argc && !bzs_arg_integer(call, index, &range->first))
         return false;
-    if (!is_count && !parse_unit(call, index + 2, range)) /* BITPOS checks the unit before the end */
+    /* As in Redis, BITPOS checks the unit before it checks `end`. */
+    if (!is_count && !parse_unit(call, index + 2, range))
         return false;
     if (has_end && !bzs_arg_integer(call, index + 1, &range->last))
         return false;

@@ -8,8 +8,8 @@
 #include "commands/data.h"
 
 /**
- * Reads the offset of a bit, below 8 * proto-max-bulk-len; "#n" is n times `multiple`, unless that is 0.
- * False: the error reply has been written.
+ * Parses a bit offset, which must be below 8 * proto-max-bulk-len. If `multiple` is not 0, the form "#n" is
+ * also accepted and means n * `multiple`. Returns false after an error reply.
  */
 bool bzs_bitmap_offset(struct bzs_call *call, struct bzs_slice text, unsigned multiple, uint64_t *offset_out);
 

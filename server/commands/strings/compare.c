@@ -14,7 +14,10 @@
 
 enum { DIGEST_SIZE = 16 };
 
-/** Writes the XXH3 in hexadecimal, which clients compute as well. Returns false after an error reply. */
+/**
+ * Writes the 64-bit XXH3 hash of a value in hexadecimal. Clients compute the same hash themselves. Returns
+ * false after an error reply.
+ */
 static bool make_digest(struct bzs_call *call, struct bzs_slice value, char digest_out[DIGEST_SIZE + 1]) {
 #if BZS_HAS_XXHASH
     (void)call;
@@ -48,8 +51,10 @@ struct comparison {
     bool has_replied;
 };
 
-/** Tests the digest. An absent key is equal to nothing, and an invalid condition is an error only for a
- * string. */
+/**
+ * Returns true if the IFDEQ or IFDNE condition holds for an entry. An absent key matches no digest. An
+ * invalid condition gets an error reply, but only if the key holds a string.
+ */
 static int digest_holds(void *user, const blitzdb_view_entry *entry) {
     struct comparison *comparison = user;
     struct bzs_call *call = comparison->call;
@@ -69,7 +74,10 @@ static int digest_holds(void *user, const blitzdb_view_entry *entry) {
     return false;
 }
 
-/** Tests the digest, and writes the reply to SET while the old value is still there. */
+/**
+ * Tests the digest and writes the reply to SET. The reply is written here because SET with GET returns the
+ * old value, which the write then replaces.
+ */
 static int answer_set(void *user, const blitzdb_view_entry *entry) {
     struct comparison *comparison = user;
     struct bzs_call *call = comparison->call;
@@ -118,7 +126,10 @@ static void reply_deleted(struct bzs_call *call, blitzdb_status status) {
         bzs_reply_integer(call->reply, status == BLITZDB_OK);
 }
 
-/** DELEX with a digest, or with an unknown condition, which is an error only if the key holds a string. */
+/**
+ * Runs DELEX with a digest or with an unknown condition. An unknown condition is an error only if the key
+ * holds a string.
+ */
 static void delete_by_digest(struct bzs_call *call, const struct bzs_string_options *options) {
     struct comparison comparison = {call, options, false};
     blitzdb_status status =

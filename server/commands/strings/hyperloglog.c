@@ -13,7 +13,7 @@
 static blitzdb_hyperloglog_options options_of(const struct bzs_call *call) {
     int64_t size_max = atomic_load_explicit(&call->server->config->hll_sparse_size_max, memory_order_relaxed);
 
-    /* For the library, 0 would mean the default. */
+    /* A setting of 0 is passed as 1, because the library would take 0 to mean its default. */
     return (blitzdb_hyperloglog_options){sizeof(blitzdb_hyperloglog_options),
                                          size_max > 0 ? (size_t)size_max : 1};
 }
@@ -40,7 +40,7 @@ static void run_pfadd(struct bzs_call *call) {
 
 /** Returns true if the client may write the key, so that PFCOUNT may cache its estimate there. */
 static bool may_add(const struct bzs_call *call) {
-    /* NULL if the command was renamed. */
+    /* The result is NULL if PFADD was renamed. */
     const struct bzs_command *pfadd = bzs_command_find(bzs_slice_of("pfadd"));
     return !call->server->is_read_only && pfadd != NULL &&
            bzs_check_call(call->session->user, pfadd, call->argv, call->argc).denied == BZS_DENIED_NOTHING;
@@ -57,7 +57,8 @@ static void count_one(struct bzs_call *call) {
     if (!bzs_lookup_succeeded(call, status))
         return;
     if (changed)
-        bzs_call_changed(call, 0, "", key); /* this invalidates caches; there is no event */
+        /* This invalidates client-side caches, but sends no keyspace event. */
+        bzs_call_changed(call, 0, "", key);
     bzs_reply_integer(call->reply, (int64_t)count);
 }
 
@@ -84,7 +85,8 @@ static void run_pfcount(struct bzs_call *call) {
 
 static void run_pfmerge(struct bzs_call *call) {
     const blitzdb_hyperloglog_options options = options_of(call);
-    struct bzs_lookups sources; /* the target is the first source, because its lookup counts too */
+    /* The target is also the first source, because its lookup counts as a hit or a miss too. */
+    struct bzs_lookups sources;
 
     if (!bzs_lookups_begin_write(&sources, call, 1, 1))
         return;
@@ -98,12 +100,12 @@ static void run_pfmerge(struct bzs_call *call) {
     }
 }
 
-/** Merging this many dense HyperLogLogs takes about a millisecond. */
+/** Returns true for about 64 keys or more. Merging that many dense HyperLogLogs takes about a millisecond. */
 static bool has_many_keys(const struct bzs_call *call) {
     return call->argc > 64;
 }
 
-/** Writes a run as PFDEBUG DECODE shows it. */
+/** Writes a run of equal registers as PFDEBUG DECODE shows it. */
 static void write_run(void *user, const blitzdb_hyperloglog_run *run) {
     struct bzs_reply *text = user;
     char word[32];

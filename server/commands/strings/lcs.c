@@ -63,8 +63,8 @@ static void reply_result(struct bzs_reply *reply, const struct lcs_request *requ
 }
 
 /**
- * Runs LCS. Redis checks the keys before the options, so they are looked up even after an error, with no work
- * allowed.
+ * Runs LCS. Redis reports a key of the wrong type before an invalid option. The keys are therefore looked up
+ * even if an option is invalid, but with a minimal work limit.
  */
 static void run_lcs(struct bzs_call *call) {
     const struct bzs_slice first = call->argv[1], second = call->argv[2];

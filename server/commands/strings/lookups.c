@@ -2,7 +2,9 @@
 
 #include <stdlib.h>
 
-/** Counts a key, unless the status says that the call failed before it looked. */
+/**
+ * Counts a key as a hit or a miss, unless the status shows that the call failed before it looked up the key.
+ */
 static void count_lookup(const struct bzs_call *call, size_t index, blitzdb_status status) {
     if (status == BLITZDB_OK || status == BLITZDB_NOT_FOUND || status == BLITZDB_WRONG_TYPE ||
         status == BLITZDB_NOT_A_HYPERLOGLOG || status == BLITZDB_DAMAGED_VALUE)

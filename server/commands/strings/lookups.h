@@ -24,8 +24,10 @@ struct bzs_lookups {
 /** Prepares `lookups` for the keys from argument `first` on. Returns false after replying with an error. */
 bool bzs_lookups_begin(struct bzs_lookups *lookups, struct bzs_call *call, size_t first);
 
-/** Also begins a transaction over the keys from argument `target` on, so that the misses are reported before
- * the events of the commit. */
+/**
+ * Works like bzs_lookups_begin(), and also begins a transaction over the keys from argument `target` on. The
+ * transaction delays the write, so that the `keymiss` events are sent before the events of the write.
+ */
 bool bzs_lookups_begin_write(struct bzs_lookups *lookups, struct bzs_call *call, size_t first, size_t target);
 
 /** Counts the keys that were looked up, frees the arrays, and commits a write if `status` is OK. Returns

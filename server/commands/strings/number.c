@@ -37,7 +37,7 @@ static void run_decrby(struct bzs_call *call) {
     if (!bzs_arg_integer(call, 2, &delta))
         return;
     if (delta == INT64_MIN) {
-        bzs_reply_error(call->reply, "ERR decrement would overflow"); /* it has no opposite number */
+        bzs_reply_error(call->reply, "ERR decrement would overflow"); /* INT64_MIN cannot be negated. */
         return;
     }
     increment_by(call, -delta);

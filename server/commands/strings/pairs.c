@@ -9,7 +9,7 @@
 enum { PAIRS_INLINE = 32 };
 
 struct pairs {
-    size_t first, end; /**< the range of their arguments */
+    size_t first, end; /**< the range of the arguments that are keys and values */
     blitzdb_set_options how;
 };
 

@@ -14,7 +14,7 @@ static void refuse_read(struct bzs_call *call, blitzdb_status status) {
     bzs_reply_status(call, status);
 }
 
-/** Sets the key in argument 1 and answers with the value it had. */
+/** Sets the key in argument 1 and replies with its old value. */
 static void set_and_get(struct bzs_call *call, struct bzs_slice value, blitzdb_set_options *how) {
     const struct bzs_slice *key = &call->argv[1];
     void *old = NULL;
@@ -22,7 +22,8 @@ static void set_and_get(struct bzs_call *call, struct bzs_slice value, blitzdb_s
     blitzdb_txn *txn = NULL;
     blitzdb *db = call->db;
 
-    /* With IFNE the commit is delayed, so that the event `keymiss` precedes the event `new`. */
+    /* With IFNE the write runs in a transaction that commits later, so that the event `keymiss` precedes the
+     * event `new`. */
     if (how->condition == BLITZDB_IF_NOT_EQUAL && !bzs_data_begin_collection(call, &txn, &db))
         return;
     how->old_value_out = &old;
@@ -47,7 +48,7 @@ static void set_and_get(struct bzs_call *call, struct bzs_slice value, blitzdb_s
     blitzdb_free(call->db, old);
 }
 
-/** SET with something behind the value. */
+/** Runs a SET that has options after the value. */
 static void set_with_options(struct bzs_call *call) {
     const struct bzs_slice *key = &call->argv[1];
     const struct bzs_slice *value = &call->argv[2];
@@ -143,7 +144,7 @@ static void run_getset(struct bzs_call *call) {
     set_and_get(call, call->argv[2], &how);
 }
 
-/** View callback of GET and MGET: one value or null, counted as hit or miss. */
+/** The view callback of GET and MGET. It writes one value or a null, and counts a hit or a miss. */
 static void reply_value(void *user, const blitzdb_view_entry *entry) {
     struct bzs_call *call = user;
 
@@ -156,7 +157,10 @@ static void reply_value(void *user, const blitzdb_view_entry *entry) {
     }
 }
 
-/** View callback of MGET. The array is announced with its first value: an error reply would have none. */
+/**
+ * The view callback of MGET. It writes the array header only with the first value, because an error reply
+ * must have no header.
+ */
 static void reply_array_of_values(void *user, const blitzdb_view_entry *entry) {
     struct bzs_call *call = user;
 
@@ -184,7 +188,7 @@ static void run_mget(struct bzs_call *call) {
     const uint64_t start = bzs_reply_stream_end(call->reply);
     const blitzdb_status status = bzs_data_view(call, call->argc - 1, reply_array_of_values, call);
 
-    if (status != BLITZDB_OK) /* Some values may have been shown before one could not be decompressed. */
+    if (status != BLITZDB_OK) /* Some values may already be in the reply when another fails to decompress. */
         bzs_reply_truncate(call->reply, start);
     (void)bzs_data_succeeded(call, status);
 }
@@ -256,7 +260,7 @@ static void get_and_expire(struct bzs_call *call, const struct bzs_string_option
     const struct bzs_slice key = call->argv[1];
     const unsigned flags = (options->time & BZS_TIME_RELATIVE) != 0 ? BLITZDB_EXPIRE_FROM_NOW : 0;
     struct get_and_change get = {call, bzs_reply_stream_end(call->reply), false};
-    int64_t time_ms = 0; /* PERSIST */
+    int64_t time_ms = 0; /* A time of 0 means PERSIST. */
 
     if (options->time_index != 0 && !parse_getex_time(call, options, &time_ms))
         return;

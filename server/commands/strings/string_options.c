@@ -6,7 +6,10 @@
 
 #include "session/changes.h"
 
-/** Of each group at most one member may be given, but that one several times: the last one counts. */
+/**
+ * The options of the string commands. Options in the same `group` exclude each other. The same option may be
+ * repeated, and its last occurrence counts.
+ */
 static const struct option_word {
     const char *word;
     unsigned option;

@@ -33,18 +33,21 @@ enum bzs_string_option {
     BZS_OPTIONS_GETEX = BZS_OPTIONS_TIME | BZS_OPTION_PERSIST,
 };
 
-/** Options of one command. The time is not looked at before the rest is known to be good. */
+/** The parsed options of one command. The time is parsed later, after all options are known to be valid. */
 struct bzs_string_options {
-    unsigned given;            /**< ::bzs_string_option */
+    unsigned given;            /**< a bit mask of ::bzs_string_option */
     unsigned time;             /**< ::bzs_data_time_flags of the time, if one was given */
-    size_t time_index;         /**< its argument, 0: none was given */
+    size_t time_index;         /**< the index of the time's argument, or 0 if no time was given */
     struct bzs_slice compared; /**< the value or digest to compare with */
 };
 
 /** Returns the ::bzs_string_option that an argument names, or 0. */
 unsigned bzs_string_options_find(struct bzs_slice argument);
 
-/** Reads the options from the argument `index` on; false: the error reply has been written. */
+/**
+ * Parses the options from argument `index` on. `allowed` is a bit mask of the ::bzs_string_option values that
+ * the command accepts. Returns false after an error reply.
+ */
 bool bzs_string_options_parse(struct bzs_call *call, size_t index, unsigned allowed,
                               struct bzs_string_options *options_out);
 
@@ -55,7 +58,10 @@ uint32_t bzs_string_options_condition(unsigned given);
 bool bzs_string_options_expiry(struct bzs_call *call, const struct bzs_string_options *options,
                                blitzdb_set_options *how);
 
-/** Sends the events for a key that was set with these options. An expiry in the past has deleted the key. */
+/**
+ * Sends the keyspace events for a key that was set with these options. If the expiry is in the past, the key
+ * is already gone, and `expired` is sent too.
+ */
 void bzs_string_options_note(const struct bzs_call *call, struct bzs_slice key,
                              const blitzdb_set_options *how);
 

@@ -4,10 +4,9 @@
 
 #include "session/shared/shared.h"
 
-/*
- * A pinned string of up to COUNTED_MAX bytes counts toward `maxmemory` even after its key has changed. The
- * sum of such strings is limited, so that clients that do not read cannot cause the eviction of all keys.
- */
+/* A pinned string of up to COUNTED_MAX bytes counts toward `maxmemory` even after its key has changed. The
+ * total size of such strings is limited to PINNED_BYTES_MAX and to `maxmemory` / MEMORY_LIMIT_DIVISOR.
+ * Otherwise clients that do not read their replies could cause all keys to be evicted. */
 enum { COUNTED_MAX = 512 * 1024, PINNED_BYTES_MAX = 8 * 1024 * 1024, MEMORY_LIMIT_DIVISOR = 64 };
 
 struct pinned_string {
@@ -23,7 +22,10 @@ static void release_string(void *owner) {
     free(string);
 }
 
-/** Threads that check at the same time can exceed the limit by one string each. */
+/**
+ * Returns true if pinning `counted_bytes` more stays within the limits. Threads that check at the same time
+ * can exceed the limits by one string each.
+ */
 static bool may_pin(const struct bzs_server *server, int64_t counted_bytes) {
     const int64_t total = server->pinned_bytes + counted_bytes, limit = server->config->memory_limit;
     return counted_bytes == 0 ||

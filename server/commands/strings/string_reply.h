@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Replies with a stored string, and sends a large one from the database's memory without a copy.
+ * @brief Replies with a stored string, and sends a large string directly from the database's memory without a
+ * copy.
  */
 #ifndef BLITZDB_SERVER_STRING_REPLY_H
 #define BLITZDB_SERVER_STRING_REPLY_H
@@ -8,12 +9,13 @@
 #include "commands/data.h"
 
 /**
- * Pins the string that a view shows, and replies with it. Returns false if the string has to be copied
- * instead: in a transaction or a script, or while unsent replies have pinned too much memory.
+ * Pins the string of a view entry, which keeps its memory valid until it is sent, and replies with it.
+ * Returns false if the string has to be copied instead: in a transaction or a script, or while unsent replies
+ * have pinned too much memory.
  */
 bool bzs_string_reply_pinned(struct bzs_call *call, const blitzdb_view_entry *entry);
 
-/** Replies with the string that a view shows. */
+/** Replies with the string of a view entry. */
 static inline void bzs_string_reply(struct bzs_call *call, const blitzdb_view_entry *entry) {
     enum { COPIED_MAX = 64 * 1024 };
 
