@@ -87,7 +87,10 @@ static void scan_comment(struct scanner *scanner) {
         scanner->at++;
 }
 
-/** Skips a number. If it is invalid in Lua 5.1, it pushes its text and returns false without advancing. */
+/**
+ * Skips a number and returns true. If the number is invalid in Lua 5.1, it pushes the number's text and
+ * returns false without advancing.
+ */
 static bool scan_number(struct scanner *scanner) {
     const char *read = scanner->at;
     while (isdigit((unsigned char)*read))
@@ -142,7 +145,10 @@ static void scan_punctuation(struct scanner *scanner) {
     }
 }
 
-/** Pushes the rewritten source. If it finds a malformed number, it pushes that instead and returns false. */
+/**
+ * Pushes the rewritten source and returns true. If the source has a malformed number, it pushes that number's
+ * text instead and returns false.
+ */
 static bool scan(struct scanner *scanner) {
     luaL_buffinit(scanner->lua, &scanner->copy);
     /* The space prevents LuaJIT from reading the text as bytecode or skipping its first line. */
@@ -171,7 +177,10 @@ static bool scan(struct scanner *scanner) {
     return true;
 }
 
-/** Feeds the parser in small pieces so that it can be stopped, because some texts take quadratic time. */
+/**
+ * Feeds the source to Lua's parser in small pieces, so that the compilation can be stopped between them. Some
+ * sources take quadratic time to parse.
+ */
 static const char *read_piece(lua_State *lua, void *context, size_t *size_out) {
     enum { PIECE_BYTES = 1024 };
     struct bzs_slice *rest = context;

@@ -10,7 +10,7 @@
 #include "scripting/sandbox.h"
 #include "session/shared/shared.h"
 
-/** A compiled script is a Lua table with these slots. */
+/** A compiled script is a Lua table with its fields at these indexes. */
 enum { FUNCTION = 1, DIGEST, FLAGS };
 
 enum { COMPILE_MS_MAX = 2000 };
@@ -87,7 +87,10 @@ static bool compile(lua_State *lua, struct bzs_call *call, struct bzs_slice text
     return true;
 }
 
-/** Adds a script that compiles to the cache, or renews it there. */
+/**
+ * Adds a successfully compiled script to the cache, or marks it as recently used there. On a Raft leader it
+ * also replicates the script. Returns false after an error reply.
+ */
 static bool remember(struct bzs_call *call, const char *digest, struct bzs_slice text, bool is_loaded) {
     const size_t bytes_max = (size_t)call->server->config->script_cache_max;
     if (!bzs_script_cache_add(&call->server->scripts->cache, digest, text, is_loaded, bytes_max))
@@ -106,7 +109,7 @@ static bool compile_sent(lua_State *lua, struct bzs_call *call, struct bzs_slice
     return fits_cache(call, text) && compile(lua, call, text, digest) && remember(call, digest, text, false);
 }
 
-/** Compiles and pushes a script from the cache, or from the store of a Raft group. */
+/** Compiles and pushes a script from the cache, or from the scripts that a Raft group has replicated. */
 static bool compile_cached(lua_State *lua, struct bzs_call *call, struct bzs_slice name) {
     struct bzs_script_cache *cache = &call->server->scripts->cache;
     char digest[BZS_DIGEST_SIZE + 1];
@@ -177,7 +180,10 @@ bool bzs_script_declares_no_writes(const struct bzs_call *call, bool is_digest) 
     return begins_with(call->argv[1], "#!") && bzs_lua_declares_no_writes(call, find_by_text);
 }
 
-/** Runs SCRIPT LOAD. Many clients load their scripts again and again, so a cached script is not compiled. */
+/**
+ * Runs SCRIPT LOAD. Many clients load their scripts repeatedly, so a script that is already cached is not
+ * compiled again.
+ */
 static bool load(lua_State *lua, struct bzs_call *call, void *context) {
     const struct bzs_slice text = call->argv[2];
     char digest[BZS_DIGEST_SIZE + 1];

@@ -28,7 +28,7 @@ void bzs_library_push_key(lua_State *lua, struct bzs_slice name) {
     luaL_pushresult(&key);
 }
 
-/** Replaces the list of flag names on top of the stack by their bits. */
+/** Replaces the list of flag names on top of the stack by a bit mask of ::bzs_script_flags. */
 static void take_flags(lua_State *lua) {
     unsigned flags = 0;
     require(lua, lua_istable(lua, -1),
@@ -129,7 +129,7 @@ static void push_globals(lua_State *lua) {
     bzs_lua_make_globals_readonly(lua);
     lua_pushvalue(lua, -1);
     lua_setfield(lua, -3, "redis");
-    lua_setfield(lua, -2, "server"); /* This is Valkey's name for it. */
+    lua_setfield(lua, -2, "server"); /* `server` is Valkey's name for the table `redis`. */
     bzs_lua_make_globals_readonly(lua);
 }
 
@@ -160,7 +160,8 @@ static bool run_chunk(lua_State *lua, int64_t limit_ms) {
     bzs_lua_limit_time(lua, 0, NULL);
     if (status != 0)
         return prefix_error(lua, WHILE_RUNNING);
-    /* The functions keep this proxy as their environment, which from now on shows the normal globals. */
+    /* The registered functions keep the read-only proxy `globals` as their environment. From now on, that
+     * proxy gives access to the normal globals. */
     lua_getmetatable(lua, LUA_GLOBALSINDEX);
     lua_setmetatable(lua, globals);
     lua_getupvalue(lua, registrar, 1);

@@ -9,7 +9,7 @@
 
 #include "scripting/state.h"
 
-/** A library is a Lua table. Its *slots* are the indexes of its fields. */
+/** The indexes, or slots, of the fields in the Lua table that describes a library. */
 enum bzs_library_slot {
     BZS_LIBRARY_NAME = 1,
     BZS_LIBRARY_CODE,
@@ -21,13 +21,13 @@ enum bzs_library_slot {
 enum bzs_function_slot {
     BZS_FUNCTION_NAME = 1,
     BZS_FUNCTION_CALLBACK,
-    BZS_FUNCTION_DESCRIPTION, /**< It may be nil. */
-    BZS_FUNCTION_FLAGS,       /**< ::bzs_script_flags, or nil */
+    BZS_FUNCTION_DESCRIPTION, /**< The description may be nil. */
+    BZS_FUNCTION_FLAGS,       /**< A bit mask of ::bzs_script_flags, or nil. */
 };
 
 /**
- * Replaces the code on top of the stack by an empty library. On failure it pushes the error and returns
- * false.
+ * Replaces the source code on top of the stack by a library table that has no functions yet. On failure it
+ * pushes the error and returns false.
  */
 bool bzs_library_create(lua_State *lua);
 
@@ -37,10 +37,13 @@ bool bzs_library_create(lua_State *lua);
  */
 bool bzs_library_run(lua_State *lua, int64_t limit_ms);
 
-/** Pushes the key under which a function of this name is found. */
+/** Pushes a function's name in lower case, which is its key in the tables of functions. */
 void bzs_library_push_key(lua_State *lua, struct bzs_slice name);
 
-/** Returns the zero-terminated string in a slot of the table at `index`, or NULL for nil. It never raises. */
+/**
+ * Returns the zero-terminated string in a slot of the table at `index`, or NULL for nil. It never raises a
+ * Lua error.
+ */
 static inline struct bzs_slice bzs_library_text(lua_State *lua, int index, int slot) {
     struct bzs_slice text;
     lua_rawgeti(lua, index, slot);

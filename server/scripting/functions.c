@@ -8,16 +8,23 @@
 #include "scripting/invoke.h"
 #include "session/shared/shared.h"
 
-/** Reloading has a longer limit, so that a library that was barely accepted does not fail later. */
+/**
+ * The time limits for running a library's code. Reloading a stored library has a longer limit, so that a
+ * library that only just met the limit of FUNCTION LOAD does not fail later.
+ */
 enum { LOAD_LIMIT_MS = 500, RELOAD_LIMIT_MS = 5000 };
 
 /**
- * A set of libraries is a Lua table with these slots. An interpreter keeps its current set in the registry.
+ * A set of libraries is a Lua table with its fields at these indexes. An interpreter keeps its current set in
+ * the Lua registry.
  */
 enum { LIBRARIES = 1, FUNCTIONS, STORED };
 #define CURRENT "functions"
 
-/** Describes the attachment that a set was built from. It is zeroed once the set may differ from that. */
+/**
+ * Describes the stored libraries that a set was built from. It is zeroed whenever the set may differ from
+ * them.
+ */
 struct stored {
     bool is_known;
     uint64_t version;
@@ -25,7 +32,10 @@ struct stored {
     struct bzs_function_counts counts;
 };
 
-/** A smaller payload is rewritten for each change, which keeps the files readable for release 0.1.1. */
+/**
+ * A new library is appended only to a stored payload of at least this size. A smaller payload is rewritten
+ * whole for each change, which keeps the files readable for release 0.1.1.
+ */
 enum { APPENDED_PAYLOAD_MIN = 16 * 1024 };
 
 /* ---- Sets ---- */
@@ -59,7 +69,7 @@ static struct bzs_function_counts counts_of(lua_State *lua, int set) {
     return (struct bzs_function_counts){count(lua, set, LIBRARIES), count(lua, set, FUNCTIONS)};
 }
 
-/** Adds the library on top of the stack to some counts. */
+/** Adds the library on top of the stack, and the number of its functions, to `counts`. */
 static void count_library(lua_State *lua, struct bzs_function_counts *counts) {
     counts->libraries++;
     counts->functions += count(lua, -1, BZS_LIBRARY_FUNCTIONS);
@@ -125,13 +135,19 @@ static int collect_codes(lua_State *lua) {
     return 1;
 }
 
-/** Pushes what finish_codes() needs. This can raise an error, so it comes before the iterator is opened. */
+/**
+ * Pushes the function and the argument that finish_codes() calls. Pushing can raise a Lua error, which would
+ * leak an open iterator, so call this before the iterator is opened.
+ */
 static void begin_codes(lua_State *lua, struct bzs_rdb_libraries *libraries) {
     lua_pushcfunction(lua, collect_codes);
     lua_pushlightuserdata(lua, libraries);
 }
 
-/** Pushes a list with the code of each library of an iterator, and closes the iterator. */
+/**
+ * Pushes a list with the source code of each library that the iterator yields, and closes the iterator.
+ * Returns false after an error reply.
+ */
 static bool finish_codes(lua_State *lua, struct bzs_call *call, struct bzs_rdb_libraries *libraries) {
     static const char *const reasons[] = {
         [BZS_RDB_BAD_CHECKSUM] = "DUMP payload version or checksum are wrong",
@@ -144,17 +160,19 @@ static bool finish_codes(lua_State *lua, struct bzs_call *call, struct bzs_rdb_l
     blitzdb_status status = bzs_rdb_libraries_close(libraries);
     if (status != BLITZDB_NO_MEMORY)
         return status == BLITZDB_OK || refuse(call, reasons[libraries->cursor.result]);
-    bzs_lua_count_work(lua, 0); /* This raises if the interpreter's own limit was reached. */
+    /* This raises a Lua error if the interpreter's own memory limit was reached. */
+    bzs_lua_count_work(lua, 0);
     bzs_reply_error(call->reply, BZS_SCRIPT_NO_MEMORY);
     return false;
 }
 
 /**
- * Replaces the library on top of the stack by an already compiled one from a set, if its code is the same.
+ * If `set` has a compiled library with the same name and code as the library on top of the stack, this
+ * replaces the top of the stack by the compiled library and returns true.
  */
 static bool reuse(lua_State *lua, int set) {
     push_same_name(lua, set);
-    /* Lua interns strings. */
+    /* Lua interns strings, so equal strings have the same address. */
     bool is_same = !lua_isnil(lua, -1) && bzs_library_text(lua, -1, BZS_LIBRARY_CODE).data ==
                                               bzs_library_text(lua, -2, BZS_LIBRARY_CODE).data;
     lua_remove(lua, is_same ? -2 : -1);
@@ -162,8 +180,9 @@ static bool reuse(lua_State *lua, int set) {
 }
 
 /**
- * Pops the code of a stored library and adds it to a set. An offline import may have stored code that does
- * not load. It becomes a library without functions, which can be listed, replaced and deleted.
+ * Pops the code of a stored library, and adds the library to `set`. An offline import may have stored code
+ * that does not load. Such code becomes a library without functions, so that it can still be listed, replaced
+ * and deleted.
  */
 static void add_stored(lua_State *lua, struct bzs_call *call, int set, int old,
                        struct bzs_function_counts *counts) {
@@ -180,8 +199,8 @@ static void add_stored(lua_State *lua, struct bzs_call *call, int set, int old,
 }
 
 /**
- * Makes the set on top of the stack, and the one in the registry, equal to the stored libraries. If libraries
- * were only appended, it reads only those.
+ * Updates the set on top of the stack, and the current set in the registry, to match the stored libraries. If
+ * libraries were only appended since the last reload, it reads only the new ones.
  */
 static bool reload(lua_State *lua, struct bzs_call *call, uint64_t version) {
     const int old = lua_gettop(lua);
@@ -229,7 +248,10 @@ void bzs_functions_compile(struct bzs_call *call) {
 
 /* ---- Changing libraries ---- */
 
-/** The sets at the bottom of the stack during a change. */
+/**
+ * The stack indexes of the sets during a change: the current libraries, those that the command names, and the
+ * result.
+ */
 enum { OLD = 1, INCOMING, NEW };
 
 static bool add_or_refuse(lua_State *lua, struct bzs_call *call, int set) {
@@ -255,8 +277,8 @@ static bool load(lua_State *lua, struct bzs_call *call, const struct bzs_functio
 static bool take_argument(lua_State *lua, struct bzs_call *call, const struct bzs_functions_change *change) {
     if (change->kind == BZS_FUNCTIONS_RESTORE) {
         struct bzs_rdb_libraries libraries;
-        /* The libraries of a dump share the allowance for setup, because together they may exceed the limit.
-         */
+        /* The libraries of a dump are loaded as setup (see bzs_interpreter_begin_setup()), because together
+         * they may exceed the memory limit of one script. */
         bzs_interpreter_begin_setup(bzs_interpreter_of(lua));
         begin_codes(lua, &libraries);
         bzs_rdb_libraries_open(&libraries, change->argument);
@@ -316,7 +338,10 @@ static void reply_changed(lua_State *lua, struct bzs_call *call, const struct bz
         bzs_reply_simple(call->reply, "OK");
 }
 
-/** Returns true if OLD has none of the function names of the library on top of the stack, nor its name. */
+/**
+ * Returns true if neither the name of the library on top of the stack nor any of its function names is in use
+ * in OLD.
+ */
 static bool is_all_new(lua_State *lua) {
     const int library = lua_gettop(lua);
     bool is_new = !has_same_name(lua, OLD);
@@ -330,7 +355,10 @@ static bool is_all_new(lua_State *lua) {
     return is_new;
 }
 
-/** Appends the library on top of the stack to the stored payload, from which the next reload takes it. */
+/**
+ * Appends the library on top of the stack to the stored payload. The interpreter's own set gets the library
+ * at its next reload.
+ */
 static blitzdb_status append(lua_State *lua, struct bzs_call *call, struct bzs_slice code, uint64_t version) {
     struct stored stored = *stored_of(lua, OLD);
     struct bzs_rdb_payload tail;
@@ -346,8 +374,9 @@ static blitzdb_status append(lua_State *lua, struct bzs_call *call, struct bzs_s
 }
 
 /**
- * Does a FUNCTION LOAD without visiting the other libraries. Returns false, and changes nothing, if one of
- * its names is in use, or if the whole payload has to be written.
+ * Performs a FUNCTION LOAD by appending to the stored payload, without visiting the other libraries. Returns
+ * false, and changes nothing, if the name of the library or of one of its functions is in use, or if the
+ * whole payload has to be rewritten.
  */
 static bool try_append_library(lua_State *lua, struct bzs_call *call, struct bzs_functions_change *change,
                                uint64_t version) {
@@ -378,8 +407,9 @@ static bool is_stored(lua_State *lua) {
 }
 
 /**
- * Returns true if the change only brings libraries that are already stored. Applications often load their
- * libraries at every start, and replacing one rewrites all of them.
+ * Returns true if all libraries of the change are already stored with the same code. This check is worthwhile
+ * because applications often load their libraries at every start, and replacing one library rewrites all of
+ * them.
  */
 static bool changes_nothing(lua_State *lua, const struct bzs_functions_change *change) {
     const int top = lua_gettop(lua);
@@ -407,10 +437,8 @@ static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
         return true;
     if (!merge(lua, call))
         return false;
-    /*
-     * The new set has no version, so it is still reloaded. Keeping it only saves compiling its libraries
-     * again.
-     */
+    /* The new set has no version, so its next use still reloads from the store. Keeping the set lets that
+     * reload reuse the compiled libraries. */
     lua_settop(lua, NEW);
     lua_pushvalue(lua, NEW);
     lua_setfield(lua, LUA_REGISTRYINDEX, CURRENT);

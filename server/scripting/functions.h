@@ -17,7 +17,10 @@ struct bzs_functions_change {
     struct bzs_slice argument; /**< The code, the payload or the library's name. */
     bool replaces;             /**< Libraries with the same names are replaced. */
     bool flushes;              /**< All existing libraries are deleted. */
-    /** The database's error. The caller has to write the reply only if this is set. */
+    /**
+     * The result of storing the change. If it is not ::BLITZDB_OK, the caller must write the error reply.
+     * Otherwise the reply has been written.
+     */
     blitzdb_status status;
 };
 

@@ -1,5 +1,6 @@
 /**
- * Builds the globals of scripts. Only the LuaJIT functions that are listed here are exposed, in any version.
+ * Builds the globals of scripts. Only the LuaJIT functions that are listed here are exposed, so a newer
+ * LuaJIT cannot add functions to the sandbox.
  */
 #include <lualib.h>
 #include <string.h>

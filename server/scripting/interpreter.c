@@ -5,13 +5,15 @@
 #include "session/shared/shared.h"
 
 enum {
-    TICK_WORK = 1000,    /* The number of instructions between two ticks. */
-    TICK_WORK_SLOW = 50, /* Replaces TICK_WORK while large blocks exist. */
+    /* The number of instructions between two calls of tick(), which checks the script's limits. */
+    TICK_WORK = 1000,
+    TICK_WORK_SLOW = 50, /* Replaces TICK_WORK while a block of at least LARGE_BYTES is allocated. */
     LARGE_BYTES = 256 * 1024,
     HUGE_BYTES = 4 * 1024 * 1024, /* Filling a block of this size takes a millisecond. */
     SPARE_BYTES_MAX = 1024 * 1024,
     KEPT_BYTES_MAX = 32 * 1024 * 1024,
-    STACK_BYTES_MAX = 400 * 1024, /* A thread has at least 1 MiB. Commands and Lua's parser use the rest. */
+    /* A thread's stack has at least 1 MiB. Commands and Lua's parser use the rest. */
+    STACK_BYTES_MAX = 400 * 1024,
 };
 
 _Thread_local struct bzs_interpreter *bzs_current_interpreter;
@@ -22,7 +24,10 @@ static bool exceeds(const struct bzs_interpreter *interpreter, size_t added_max)
     return interpreter->used > interpreter->run.used_before + added_max;
 }
 
-/** Sets how often the hook runs, according to the current state. It is safe even inside the allocator. */
+/**
+ * Sets how many instructions run between two calls of the count hook, according to the script's state. It may
+ * be called even from inside the allocator.
+ */
 static void update_hook_interval(struct bzs_interpreter *interpreter) {
     int count = interpreter->large_count > 0 ? TICK_WORK_SLOW : TICK_WORK;
     if (interpreter->run.stop != NULL || exceeds(interpreter, interpreter->run.memory_max))
@@ -37,7 +42,10 @@ static void stop(struct bzs_interpreter *interpreter, const char *error) {
     update_hook_interval(interpreter);
 }
 
-/** Stops the script unless it may continue. If the run is restarted, this error reply is discarded. */
+/**
+ * Stops the script unless `action` is ::BZS_SCRIPT_CONTINUE. If the script is stopped in order to be
+ * restarted, the error reply is discarded.
+ */
 static void apply_action(struct bzs_interpreter *interpreter, enum bzs_script_action action) {
     if (action != BZS_SCRIPT_CONTINUE)
         stop(interpreter, "ERR Script killed by user with SCRIPT KILL...");
@@ -69,7 +77,7 @@ static __attribute__((noinline)) void tick(lua_State *lua, struct bzs_interprete
         offload(interpreter);
         bzs_lua_check_stop(lua, BZS_SCRIPT_CONTINUE);
         lua_gc(lua, LUA_GCCOLLECT, 0);
-        /* With less free memory than this, the script would spend all its time collecting. */
+        /* With less than 1/16 of its limit free, the script would spend all its time collecting garbage. */
         if (exceeds(interpreter, run->memory_max - run->memory_max / 16))
             poison(interpreter, BZS_SCRIPT_TOO_LARGE);
     }
@@ -104,7 +112,10 @@ void bzs_lua_limit_time(lua_State *lua, int64_t limit_ms, const char *error) {
     run->timeout_error = error;
 }
 
-/** Decides on an allocation that is large or exceeds the limit. `used` already includes it. */
+/**
+ * Returns true if an allocation that is large or exceeds the memory limit may proceed. `used` already
+ * includes the allocation.
+ */
 static __attribute__((cold)) bool check_allocation(struct bzs_interpreter *interpreter, size_t old_size,
                                                    size_t size) {
     if (size > old_size && exceeds(interpreter, 2 * interpreter->run.memory_max)) {
@@ -139,8 +150,9 @@ static __attribute__((noinline)) void *allocate_in_heap(struct bzs_interpreter *
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__) || __has_feature(address_sanitizer) ||     \
     __has_feature(thread_sanitizer)
 /**
- * Sanitizers track only blocks from malloc(). Tests make realloc() fail, which lua_newstate() does not
- * survive, so reallocarray() is used until the state exists.
+ * Sanitizers track only blocks from malloc(), so sanitizer builds use this allocator. Tests inject failures
+ * into realloc(), and lua_newstate() crashes if an allocation fails. The allocator therefore uses
+ * reallocarray() until the state exists.
  */
 static void *allocate_with_malloc(void *lua, void *block, size_t old_size, size_t size) {
     (void)old_size;
@@ -166,12 +178,13 @@ static lua_State *new_malloc_state(void) {
 static void *take_spare(struct bzs_interpreter *interpreter, size_t size) {
     void **block = interpreter->spare[size];
     interpreter->spare[size] = *block;
-    __builtin_prefetch(*block, 1); /* The collector freed the next block long ago. */
+    /* The next block was freed long ago, so it is probably not in the CPU cache. */
+    __builtin_prefetch(*block, 1);
     interpreter->spare_bytes -= size;
     return block;
 }
 
-/** Empties all free lists, so that sizes which scripts no longer need do not keep their room. */
+/** Empties all free lists, so that blocks of sizes that scripts no longer use do not hold memory forever. */
 static __attribute__((cold, noinline)) void *free_spare(struct bzs_interpreter *interpreter) {
     for (size_t size = 0; size <= BZS_LUA_SMALL_BYTES_MAX; size++)
         while (interpreter->spare[size] != NULL)
@@ -253,8 +266,8 @@ void bzs_interpreter_end_setup(struct bzs_interpreter *interpreter) {
 }
 
 /**
- * Adds this interpreter's change in memory use to the total. Small changes are held back, because all threads
- * share the total.
+ * Adds this interpreter's change in memory use to the server's total. Small changes are not reported yet, to
+ * avoid contention on that shared counter.
  */
 static void report(struct bzs_interpreter *interpreter, struct bzs_scripts *scripts) {
     size_t used = interpreter->used, reported = interpreter->reported;

@@ -2,8 +2,9 @@
  * @file
  * @brief The internals of a Lua interpreter: its memory limit, and how a running script is stopped.
  *
- * LuaJIT's compiler is never started, so a hook can count every instruction. A stopped script gets an error
- * at each further instruction and command call, so it cannot continue by catching the error.
+ * LuaJIT's compiler is never started, so Lua's count hook sees every instruction. At intervals, the hook runs
+ * a *tick*, which checks the script's limits. A stopped script gets an error at each further instruction and
+ * command call, so it cannot continue by catching the error.
  *
  * A script that exceeds its memory limit still gets its allocation. It is stopped at the next instruction,
  * unless garbage collection frees enough. An allocation is refused only beyond twice the limit, and that
@@ -19,7 +20,7 @@
 #include "scripting/state.h"
 #include "session/dispatch/execution.h"
 
-/** Keys in the Lua registry. luaL_ref() uses no negative keys. */
+/** Keys in the Lua registry. They are negative so that they cannot collide with the keys of luaL_ref(). */
 enum bzs_lua_registry_key {
     BZS_LUA_GLOBALS = -1,   /**< The real table of globals, which scripts see through a proxy. */
     BZS_LUA_BY_DIGEST = -2, /**< The compiled scripts, keyed by digest. */
@@ -31,7 +32,7 @@ enum bzs_lua_registry_key {
 struct bzs_lua_run {
     struct bzs_server *server;
     void *task;                      /**< The current task of invoke.c. */
-    struct bzs_execution *execution; /**< NULL if no command may be called. */
+    struct bzs_execution *execution; /**< NULL while the Lua code may not call commands. */
     /** The error reply of a stopped script, or NULL while it may continue. */
     const char *stop;
     uintptr_t stack_end;            /**< The lowest address that the C stack may reach. */
@@ -49,10 +50,11 @@ struct bzs_interpreter {
     lua_State *lua;
     lua_Alloc allocate; /**< LuaJIT's own allocator, which frees everything when the state is closed. */
     void *heap;
-    size_t used, reported; /**< The bytes in use, and the value last added to bzs_scripts. */
-    size_t large_count;    /**< The number of blocks so large that one instruction may be slow. */
-    size_t work;           /**< The work done in C since the last tick. */
-    bool is_poisoned;      /**< The interpreter ran out of memory, and must not be used again. */
+    size_t used, reported; /**< The bytes in use, and the part of them that the server's total includes. */
+    /** The number of allocated blocks that are so large that one instruction on them may be slow. */
+    size_t large_count;
+    size_t work;      /**< The work done in C since the last tick. */
+    bool is_poisoned; /**< The interpreter ran out of memory, and must not be used again. */
     uint64_t run_number, cache_epoch;
     struct bzs_lua_run run;
     struct bzs_interpreter *outer; /**< The interpreter that the thread was using before this one, or NULL. */
@@ -77,9 +79,10 @@ static inline struct bzs_interpreter *bzs_interpreter_of(lua_State *lua) {
 }
 
 /**
- * Exempts what is allocated until bzs_interpreter_end_setup() from the script's memory limit, up to the size
- * of an interpreter that is kept between commands. A command thus gets as much memory in a new interpreter as
- * in one that has already compiled the function libraries.
+ * Begins a setup phase, which lasts until bzs_interpreter_end_setup(). Memory that is allocated during setup
+ * does not count toward the script's memory limit, up to the maximum size of an idle interpreter. A script
+ * thus has the same amount of memory whether or not its interpreter first had to compile the function
+ * libraries.
  */
 void bzs_interpreter_begin_setup(struct bzs_interpreter *interpreter);
 void bzs_interpreter_end_setup(struct bzs_interpreter *interpreter);

@@ -49,8 +49,8 @@ static int describe(lua_State *lua) {
 }
 
 /**
- * These three functions stay at the bottom of the stack. Pushing them later would allocate, which is not
- * allowed outside a protected call.
+ * These three functions stay at the bottom of the stack. Pushing them later would allocate, and a failed
+ * allocation raises an error that only a protected call can catch.
  */
 enum { LOCATE = 1, RUN_TASK, DESCRIBE };
 

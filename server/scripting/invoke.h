@@ -9,29 +9,29 @@
 #include "scripting/state.h"
 
 /**
- * A callback that uses an interpreter with an empty stack, and may raise. If it returns false, it has written
- * an error reply.
+ * A callback that uses an interpreter. It starts with an empty Lua stack, and may raise a Lua error. If it
+ * returns false, it has written an error reply.
  */
 typedef bool (*bzs_lua_work)(lua_State *lua, struct bzs_call *call, void *context);
 
 /**
- * Calls `work` with any of the server's interpreters. No command can be called from it. Values that it puts
- * into the registry stay in that interpreter, which may never be used again. Returns false if an error reply
- * was written.
+ * Calls `work` with any of the server's interpreters. The Lua code that `work` runs cannot call commands.
+ * Values that `work` puts into the registry stay in that one interpreter, so a later call may not find them.
+ * Returns false if an error reply was written.
  */
 bool bzs_lua_with_interpreter(struct bzs_call *call, bzs_lua_work work, void *context);
 
 /** The script or function that is about to run. */
 struct bzs_lua_target {
-    unsigned flags;   /**< ::bzs_script_flags */
+    unsigned flags;   /**< A bit mask of ::bzs_script_flags. */
     const char *name; /**< The name for error replies. It must stay valid during the run. */
 };
 
 /**
- * Runs a command of the form `NAME WHAT numkeys key... arg...` and writes its reply. `find` is called for
- * each run of the script execution. It pushes the Lua function, and fills the ::bzs_lua_target that it gets
- * as its context. `numkeys` must have been validated when it returns. A function gets the keys and arguments
- * as parameters, and a script gets them as KEYS and ARGV.
+ * Runs a command of the form `COMMAND script-or-function numkeys key... arg...` and writes its reply. `find`
+ * is called again each time the script is restarted. It pushes the Lua function, and fills the
+ * ::bzs_lua_target that it gets as its context. `numkeys` must have been validated when `find` returns. A
+ * function gets the keys and arguments as parameters, and a script gets them as KEYS and ARGV.
  */
 void bzs_lua_invoke(struct bzs_call *call, bzs_lua_work find, bool is_function);
 

@@ -3,7 +3,10 @@
 
 #define READONLY "Attempt to modify a readonly table"
 
-/** Scripts cannot access this function, so it also identifies a table as a proxy. */
+/**
+ * The `__newindex` of every read-only proxy. Scripts cannot access this function, so its presence also
+ * identifies a table as a proxy.
+ */
 static int refuse_write(lua_State *lua) {
     return luaL_error(lua, READONLY);
 }

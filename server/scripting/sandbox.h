@@ -2,8 +2,9 @@
  * @file
  * @brief The sandbox, which limits what a script can access and prevents it from changing shared state.
  *
- * A script never gets a table that outlives it, but only a read-only proxy. The proxy is an empty table whose
- * protected metatable reads from the real table and refuses writes. LUA_GLOBALSINDEX is such a proxy.
+ * A script sees every table that outlives the script only through a read-only proxy. The proxy is an empty
+ * table whose protected metatable reads from the real table and refuses writes. LUA_GLOBALSINDEX is such a
+ * proxy.
  */
 #ifndef BLITZDB_SERVER_SANDBOX_H
 #define BLITZDB_SERVER_SANDBOX_H

@@ -40,8 +40,9 @@ static bool create(struct bzs_server *server) {
 }
 
 /**
- * Clears the cache after the group's scripts were flushed. On a new leader it makes the interpreters compile
- * their scripts again, so that the scripts which only this member knows reach the store.
+ * Brings the cache in line with the Raft group's replicated script store. It clears the cache after the
+ * group's scripts were flushed. On a new leader it makes the interpreters compile their scripts again.
+ * Compiling a script replicates it, so the scripts that only this member knows reach the store.
  */
 static void follow_store(const struct bzs_server *server) {
     struct bzs_scripts *scripts = server->scripts;
@@ -105,7 +106,10 @@ bool bzs_scripts_fetch(const struct bzs_call *call, struct bzs_slice digest) {
     return is_cached;
 }
 
-/** Returns the group's store if this member is the one that writes to it, and otherwise NULL. */
+/**
+ * Returns the Raft group's script store if scripts are replicated and this member is the leader, and
+ * otherwise NULL.
+ */
 static struct bzs_script_store *own_store(const struct bzs_server *server) {
     return server->group_users != NULL && bzs_server_leads(server) ? &server->group_users->scripts : NULL;
 }

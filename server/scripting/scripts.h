@@ -24,11 +24,14 @@ enum { BZS_LONG_SCRIPT_SLOTS = 64 };
 /** The scripting state of a server, which is created for its first script. */
 struct bzs_scripts {
     struct bzs_script_cache cache;
-    /** The counts of the group's store (session/shared/script_store.h) that the cache has followed. */
+    /**
+     * The values of the same counters in the Raft group's script store (session/shared/script_store.h) when
+     * the cache was last brought in line with that store.
+     */
     _Atomic uint64_t clearings, leaderships;
     /** The approximate memory of all interpreters, as of their last scripts. */
     _Atomic size_t interpreter_bytes;
-    /** It is set when an interpreter is created, so that this module needs no Lua. */
+    /** This callback is set when an interpreter is created, so that this module does not depend on Lua. */
     void (*_Atomic destroy_interpreter)(struct bzs_interpreter *interpreter);
     /** A hash table of the scripts whose last runs were long; see invoke.c. */
     _Atomic uint64_t long_scripts[BZS_LONG_SCRIPT_SLOTS];
@@ -44,7 +47,10 @@ enum bzs_script_flags {
     BZS_SCRIPT_ALLOW_STALE = 1 << 2,
     BZS_SCRIPT_NO_CLUSTER = 1 << 3,
     BZS_SCRIPT_ALLOW_CROSS_SLOT_KEYS = 1 << 4,
-    /** The script has no shebang line, so each command that it calls is checked instead. */
+    /**
+     * The script has no shebang line and so declares no flags. Each command that it calls is checked when it
+     * is called.
+     */
     BZS_SCRIPT_UNDECLARED = 1 << 5,
 };
 
@@ -66,12 +72,16 @@ bool bzs_scripts_exists(const struct bzs_call *call, struct bzs_slice digest);
 /** Removes all scripts. Returns false after an error reply. */
 bool bzs_scripts_flush(struct bzs_call *call);
 
-/** Copies a script from the store of a Raft group to the cache. Returns false if there is no such script. */
+/**
+ * Copies a script from a Raft group's replicated script store to the cache. Returns false if there is no such
+ * script, or if memory ran out.
+ */
 bool bzs_scripts_fetch(const struct bzs_call *call, struct bzs_slice digest);
 
 /**
- * On the leader of a Raft group, passes a script on to the store. The reply of SCRIPT LOAD (`is_loaded`) then
- * waits for the commit, except inside a transaction. Returns false after an error reply.
+ * On the leader of a Raft group, adds a script to the replicated script store. `is_loaded` is true for SCRIPT
+ * LOAD, whose reply then waits for the commit, except inside a transaction. Returns false after an error
+ * reply.
  */
 bool bzs_scripts_replicate(struct bzs_call *call, const char *digest, struct bzs_slice text, bool is_loaded);
 

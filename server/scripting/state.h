@@ -28,7 +28,10 @@ void bzs_lua_count_work(lua_State *lua, size_t work);
 /** Returns a number that changes with each script. A library resets its settings when the number changes. */
 uint64_t bzs_lua_run_number(lua_State *lua);
 
-/** Stops the running code after `limit_ms` of CPU time, with a constant error text. 0 means no limit. */
+/**
+ * Stops the running code after `limit_ms` of CPU time, or never if `limit_ms` is 0. `error` becomes the error
+ * reply, and must be a string constant.
+ */
 void bzs_lua_limit_time(lua_State *lua, int64_t limit_ms, const char *error);
 
 /** Returns argument `index`, and raises an error unless it is a string or a number. */

@@ -135,7 +135,8 @@ void bzs_lua_push_reply(lua_State *lua, struct bzs_slice reply_bytes) {
 struct writer {
     lua_State *lua;
     struct bzs_reply *reply;
-    /* A size limit, because a small table that refers to another many times gives a large reply. */
+    /* The offset in the output stream that the reply may not exceed. The limit is needed because a small
+     * table that refers to another table many times gives a large reply. */
     uint64_t end_max;
     int depth;
     bool has_booleans;

@@ -19,7 +19,10 @@ void bzs_lua_reply(lua_State *lua, struct bzs_reply *reply);
 /** Replaces the value on top of the stack by a table with that value in the field `name`. */
 void bzs_lua_wrap(lua_State *lua, const char *name);
 
-/** Pushes a field of the table at a positive index if the field has this type. It calls no metamethod. */
+/**
+ * Pushes the field `name` of the table at the positive index `table` and returns true, if the field has the
+ * Lua type `type`. Otherwise it pushes nothing. It calls no metamethod.
+ */
 bool bzs_lua_push_field(lua_State *lua, int table, const char *name, int type);
 
 /** Pushes and returns the string that tostring() of Lua 5.1 returns for a value without a metatable. */
