@@ -30,7 +30,11 @@ static const struct setting {
 
 /** The current settings, which are the first upvalue of every function. */
 struct config {
-    bool is_shared; /**< It is false for a table from cjson.new(), which a function library may keep. */
+    /**
+     * If true, the settings are reset for each script. It is false for a table from cjson.new(), which a
+     * function library may keep.
+     */
+    bool is_shared;
     uint64_t run;
     int values[BZS_JSON_SETTINGS];
 };

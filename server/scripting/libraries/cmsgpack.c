@@ -6,7 +6,8 @@
 #include "scripting/libraries/libraries.h"
 
 /**
- * The type bytes. A FIX type has a small number added to it. Each other type is followed by its wider forms.
+ * The type bytes of MessagePack. A FIX type has a small value or length added to it. For the other types, the
+ * following byte values are the wider forms, such as UNSIGNED_8 + 1 for 16 bits.
  */
 enum {
     FIX_MAP = 0x80,
@@ -30,7 +31,10 @@ enum { PACK_DEPTH_MAX = 16 };
 
 static void pop_value(struct bzs_lua_buffer *out, int depth);
 
-/** Appends `bits` in the narrowest form that holds `magnitude`. The narrowest is `tag`, with `size` bytes. */
+/**
+ * Appends a type byte and `bits`, in the narrowest form that can hold `magnitude`. The narrowest candidate
+ * has the type byte `tag` and `size` bytes, and each following type byte doubles the size.
+ */
 static void add_fitting(struct bzs_lua_buffer *out, int tag, size_t size, uint64_t bits, uint64_t magnitude) {
     for (; size < 8 && magnitude >> (8 * size) != 0; size *= 2)
         tag++;
@@ -208,7 +212,8 @@ static void push_value(struct reader *reader) {
 static int unpack_from(lua_State *lua, int64_t offset, int64_t limit) {
     size_t size = 0;
     const char *data = luaL_checklstring(lua, 1, &size);
-    if (offset < 0 || limit < 0) /* Redis reports the size in place of the limit. */
+    /* The message shows the input size where it should show the limit, as Redis's message does. */
+    if (offset < 0 || limit < 0)
         return luaL_error(lua, "Invalid request to unpack with offset of %d and limit of %d.", (int)offset,
                           (int)size);
     if ((size_t)offset > size)

@@ -12,7 +12,7 @@ void bzs_lua_buffer_init(struct bzs_lua_buffer *out, lua_State *lua) {
     out->slot = lua_gettop(lua);
 }
 
-/* The new capacity cannot overflow, because Lua refuses strings and blocks of 2 GiB. */
+/* The new capacity cannot overflow, because Lua refuses strings and blocks of 2 GiB or more. */
 void bzs_lua_buffer_grow(struct bzs_lua_buffer *out, size_t more) {
     bzs_lua_count_work(out->lua, out->size / 8);
     out->capacity += more > out->capacity ? more : out->capacity;
@@ -133,7 +133,7 @@ void bzs_table_iterator_begin(struct bzs_table_iterator *iterator, lua_State *lu
     int count = 0;
     lua_createtable(lua, FEW_KEYS_MAX, 0);
     for (lua_pushnil(lua); lua_next(lua, table); lua_pop(lua, 1)) {
-        bzs_lua_count_work(lua, 32); /* This includes the key's share of the sorting. */
+        bzs_lua_count_work(lua, 32); /* This count includes the key's share of the work of sorting. */
         lua_pushvalue(lua, -2);
         lua_rawseti(lua, table + 1, ++count);
     }

@@ -22,7 +22,10 @@ static inline bool bzs_coding_has_room(lua_State *lua, int depth) {
     return depth <= BZS_CODING_DEPTH_MAX && lua_checkstack(lua, 8);
 }
 
-/** An output buffer. Unlike luaL_Buffer, it lets its user push and pop values meanwhile. */
+/**
+ * An output buffer. Unlike with luaL_Buffer, the caller may push and pop Lua values while the buffer is in
+ * use.
+ */
 struct bzs_lua_buffer {
     lua_State *lua;
     char *data;
@@ -38,7 +41,7 @@ void bzs_lua_buffer_init(struct bzs_lua_buffer *out, lua_State *lua);
 /** Grows the buffer. Only bzs_lua_buffer_extend() calls it. */
 void bzs_lua_buffer_grow(struct bzs_lua_buffer *out, size_t more);
 
-/** Appends `size` bytes, and returns them for the caller to fill. */
+/** Appends `size` uninitialized bytes, and returns a pointer to them for the caller to fill. */
 static inline char *bzs_lua_buffer_extend(struct bzs_lua_buffer *out, size_t size) {
     if (size > out->capacity - out->size)
         bzs_lua_buffer_grow(out, size);
@@ -60,13 +63,13 @@ void bzs_lua_buffer_bits(struct bzs_lua_buffer *out, uint64_t bits, size_t size,
 /** Pushes the bytes as a string, and returns 1 as the number of Lua results. */
 int bzs_lua_buffer_push(const struct bzs_lua_buffer *out);
 
-/** Returns the lowest 64 bits of a number of `size` bytes. */
+/** Reads an unsigned integer of `size` bytes, and returns its lowest 64 bits. */
 uint64_t bzs_bits_of_bytes(const char *data, size_t size, bool is_big_endian);
 
-/** Interprets `size` bytes as a two's complement integer. */
+/** Interprets the lowest `size` bytes of `bits` as a two's complement integer. */
 int64_t bzs_bits_signed(uint64_t bits, size_t size);
 
-/** Interprets 4 or 8 bytes as an IEEE 754 number. */
+/** Interprets the lowest `size` bytes of `bits`, 4 or 8, as an IEEE 754 number. */
 double bzs_bits_floating(uint64_t bits, size_t size);
 
 /** Returns the 4 or 8 bytes of a number in IEEE 754. */

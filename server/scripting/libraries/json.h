@@ -20,7 +20,7 @@ enum bzs_json_setting {
     BZS_JSON_ENCODE_DEPTH,
     BZS_JSON_DECODE_DEPTH,
     BZS_JSON_PRECISION,
-    BZS_JSON_KEEP_BUFFER, /**< It has no effect. */
+    BZS_JSON_KEEP_BUFFER, /**< This setting has no effect. */
     BZS_JSON_ENCODE_INVALID,
     BZS_JSON_DECODE_INVALID,
     BZS_JSON_MARK_ARRAYS,

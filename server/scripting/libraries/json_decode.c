@@ -1,7 +1,6 @@
-/*
- * Implements cjson.decode() with the library's parser. It accepts the texts that lua-cjson accepts, and words
- * its errors in the same way. The text ends at its first zero byte, and every Lua string is followed by one.
- */
+/* Implements cjson.decode() with the JSON parser of libblitzdb. It accepts the texts that lua-cjson accepts,
+ * and gives the same error messages. The text ends at its first zero byte. Every Lua string has a terminating
+ * zero byte. */
 #include <blitzdb/json.h>
 
 #include "base/slice.h"
@@ -13,11 +12,14 @@ struct decoder {
     struct bzs_slice text;
     int depth;
     bool expects_name;
-    /** For each open table: the length of an array, or -1 for an object, whose last name is on the stack. */
+    /**
+     * For each open table, this is the length of the array so far, or -1 for an object. The name of an
+     * object's current member is on the Lua stack.
+     */
     int lengths[BZS_CODING_DEPTH_MAX + 1];
 };
 
-/** Numbers are checked by push_number(), and the depth by begin_table(). */
+/** The parser accepts any number and any depth. push_number() and begin_table() check them instead. */
 static const blitzdb_json_parser lenient = {sizeof lenient, BLITZDB_JSON_ANY_BYTES | BLITZDB_JSON_ANY_NUMBERS,
                                             UINT32_MAX, NULL};
 
@@ -25,7 +27,7 @@ static bool is_digit(char c) {
     return c >= '0' && c <= '9';
 }
 
-/** Returns the name of a token that is neither a sign nor a valid value. */
+/** Returns lua-cjson's description of a token that is neither punctuation nor a valid value. */
 static const char *name_bad_token(const struct decoder *decoder, char first) {
     const bool is_lenient = decoder->settings[BZS_JSON_DECODE_INVALID];
     return is_digit(first) || first == '-' || (is_lenient && first == '+') ? "invalid number"
@@ -64,7 +66,10 @@ static const char *name_string_problem(uint32_t problem) {
                                                  : NULL;
 }
 
-/** Returns lua-cjson's name for the token at `*offset`. An error inside a string moves the offset there. */
+/**
+ * Returns lua-cjson's name for the token at `*offset`. If the token is a string with an error, it also moves
+ * `*offset` to that error.
+ */
 static const char *name_token(const struct decoder *decoder, size_t *offset) {
     static const char signs[] = "{}[]:,";
     static const char *const names[] = {"T_OBJ_BEGIN", "T_OBJ_END", "T_ARR_BEGIN", "T_ARR_END",
@@ -82,7 +87,8 @@ static const char *name_token(const struct decoder *decoder, size_t *offset) {
         *offset += error.problem == BLITZDB_JSON_OPEN_STRING ? rest.size : error.offset;
         return name_string_problem(error.problem);
     }
-    /* Without a scratch buffer, the parser calls back only for a text that has no backslash. */
+    /* Without a scratch buffer, the parser calls its callback only if the text has no backslash. The text is
+     * therefore cut at its first backslash. */
     const blitzdb_status status =
         blitzdb_json_parse(rest.data, strcspn(rest.data, "\\"), &lenient, keep_kind, &kind, NULL);
     if (status == BLITZDB_CANCELED && !is_number(kind))
@@ -182,7 +188,8 @@ static int push(void *user, const blitzdb_json_value *value) {
 }
 
 int bzs_json_decode(lua_State *lua, const int settings[]) {
-    struct decoder decoder; /* Only the lengths that are in use are initialized. */
+    /* The struct is not zeroed, so only the `lengths` that are in use are initialized. */
+    struct decoder decoder;
     struct bzs_lua_buffer scratch;
     blitzdb_json_parser parser = lenient;
     blitzdb_json_error error;

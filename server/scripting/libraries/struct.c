@@ -130,10 +130,13 @@ static int pack(lua_State *lua) {
     return bzs_lua_buffer_push(&out);
 }
 
-/** The number of arguments that stay on the stack below the results of unpack(). */
+/** The number of arguments that stay on the stack below the results of struct.unpack(). */
 enum { UNPACK_ARGUMENTS = 2 };
 
-/** Pops the size for `c0`, which is the previous value. That value is then not returned. */
+/**
+ * Pops the previously unpacked value, which is the size of a `c0` field. That value is therefore not among
+ * the results of struct.unpack().
+ */
 static size_t pop_size(lua_State *lua, size_t left) {
     if (lua_gettop(lua) == UNPACK_ARGUMENTS || !lua_isnumber(lua, -1))
         luaL_error(lua, "format 'c0' needs a previous size");
