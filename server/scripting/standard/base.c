@@ -11,7 +11,10 @@
 /** Unwinding the stack costs about as much as this many instructions. */
 enum { ERROR_WORK = 1000 };
 
-/** Calls the function at index 2 with the values above it, and stores its success at index 1. */
+/**
+ * Calls the function at index 2 in protected mode, with the values above it as arguments. It stores a boolean
+ * at index 1 that says whether the call succeeded.
+ */
 static bool call_protected(lua_State *lua, int handler) {
     bzs_lua_count_work(lua, 1);
     bool is_fine = lua_pcall(lua, lua_gettop(lua) - 2, LUA_MULTRET, handler) == 0;
@@ -21,7 +24,10 @@ static bool call_protected(lua_State *lua, int handler) {
     return is_fine;
 }
 
-/** Implements pcall(). A command's error table is returned as its text. */
+/**
+ * Implements pcall(). If the error is a table with an `err` field, as from redis.call(), it returns that
+ * field's text.
+ */
 static int base_pcall(lua_State *lua) {
     luaL_checkany(lua, 1);
     lua_pushnil(lua);
@@ -32,8 +38,8 @@ static int base_pcall(lua_State *lua) {
 }
 
 /**
- * Skips the script's error handler once the script is stopped. The handler would run inside the hook, where
- * nothing could stop it.
+ * Calls the error handler of xpcall(), unless the script has been stopped. The handler would then run inside
+ * the count hook, where nothing could stop it.
  */
 static int handle_unless_stopped(lua_State *lua) {
     return bzs_interpreter_of(lua)->run.stop != NULL ? 1 : bzs_lua_forward(lua, 1);
@@ -239,8 +245,8 @@ const luaL_Reg bzs_lua_base[] = {
 };
 
 /**
- * Creates a coroutine. C functions are refused, because nested coroutines of them could fill the C stack
- * without running the hook.
+ * Creates a coroutine. A C function is refused as its body, because nested coroutines of C functions could
+ * overflow the C stack without ever running the count hook, which checks the stack.
  */
 static int coroutine_make(lua_State *lua) {
     luaL_argcheck(lua, lua_isfunction(lua, 1) && !lua_iscfunction(lua, 1), 1, "Lua function expected");
@@ -250,7 +256,8 @@ static int coroutine_make(lua_State *lua) {
 const luaL_Reg bzs_lua_coroutine[] = {{"create", coroutine_make}, {"wrap", coroutine_make}, {NULL, NULL}};
 
 /**
- * Returns the thread's CPU time, since a run stays on one thread. Process time would include other clients.
+ * Implements os.clock() with the thread's CPU time, which works because a running script stays on one thread.
+ * The process's CPU time would include the work for other clients.
  */
 static int os_clock(lua_State *lua) {
     lua_pushnumber(lua, (lua_Number)bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID) / 1e9);

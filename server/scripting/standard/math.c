@@ -7,7 +7,7 @@
 
 #define IS_SEEDED (UINT64_C(1) << 48)
 
-/** Returns a number in [0, 1). A script that sets no seed gets a unique one. */
+/** Returns a random number in [0, 1). A script that has not called math.randomseed() gets a unique seed. */
 static lua_Number next_random(struct bzs_interpreter *interpreter) {
     struct bzs_lua_run *run = &interpreter->run;
     if (run->random == 0) {

@@ -30,7 +30,8 @@ void bzs_pattern_init(struct bzs_pattern *pattern, lua_State *lua, struct bzs_sl
                       bool may_anchor);
 
 /**
- * Finds the first match at or after an offset, which may exceed the text. It raises for a malformed pattern.
+ * Finds the first match at or after `offset`, which may be beyond the end of the text. Returns false if there
+ * is none. It raises a Lua error for a malformed pattern.
  */
 bool bzs_pattern_find(struct bzs_pattern *pattern, size_t offset);
 

@@ -1,4 +1,4 @@
-/** The table `redis`. */
+/** Implements the `redis` table of scripts, with redis.call() and the related functions. */
 #include <math.h>
 #include <sha1.h>
 #include <stdlib.h>
@@ -55,7 +55,9 @@ struct arguments {
     char inline_numbers[INLINE_MAX * BZS_DOUBLE_SIZE];
 };
 
-/** Reads all values on the stack as arguments. Returns NULL or the error. */
+/**
+ * Reads all values on the stack as the arguments of a command. Returns the error message, or NULL on success.
+ */
 static const char *read_arguments(lua_State *lua, struct arguments *arguments) {
     char *numbers = arguments->inline_numbers;
     arguments->argc = (size_t)lua_gettop(lua);

@@ -3,8 +3,9 @@
  * @brief The `redis` table, and our replacements for functions of Lua's standard library.
  *
  * A function is replaced if LuaJIT's version behaves differently from Lua 5.1, could write to a read-only
- * proxy (sandbox.h), or could run for long without an instruction that the hook counts. The first upvalue of
- * a replacement is the original function. Source: Lua 5.1 Reference Manual, chapter 5.
+ * proxy (sandbox.h), or could run for long without executing a Lua instruction, so that the count hook could
+ * not stop it. The first upvalue of a replacement is the original function. Source: Lua 5.1 Reference Manual,
+ * chapter 5.
  */
 #ifndef BLITZDB_SERVER_STANDARD_H
 #define BLITZDB_SERVER_STANDARD_H

@@ -187,7 +187,8 @@ static int string_gsub(lua_State *lua) {
 }
 
 /**
- * As in Lua 5.1, there is no separator argument. An empty string returns at once, however large the count.
+ * Implements string.rep(). As in Lua 5.1, there is no separator argument. Repeating an empty string returns
+ * at once, however large the count is.
  */
 static int string_rep(lua_State *lua) {
     size_t size = bzs_lua_check_text(lua, 1).size;
@@ -211,7 +212,7 @@ static void add_quoted(luaL_Buffer *result, struct bzs_slice text) {
     luaL_addchar(result, '"');
 }
 
-/** Returns the number of characters between a `%` and its conversion letter, which is at most ten. */
+/** Returns the number of characters, at most ten, between a `%` and its conversion letter. */
 static size_t measure_options(lua_State *lua, const char *options) {
     if (options[0] >= 'A') /* Most conversions have no options. */
         return 0;
@@ -252,8 +253,8 @@ static void add_integer(luaL_Buffer *result, struct bzs_slice options, char lett
 }
 
 /**
- * Appends the argument of `%s`. As in Lua 5.1, it is cut at a zero byte, unless it is long and has no
- * precision.
+ * Appends the argument of `%s`. As in Lua 5.1, the string is cut at its first zero byte, unless it has at
+ * least 100 bytes and the conversion has no precision.
  */
 static void add_text(luaL_Buffer *result, struct bzs_slice options, int index) {
     enum { LONG_SIZE = 100 };

@@ -40,7 +40,10 @@ static int table_remove(lua_State *lua) {
     return 1;
 }
 
-/** Checks the arguments and the elements here, and lets LuaJIT join them, which needs less memory. */
+/**
+ * Implements table.concat(). It checks the arguments and the elements, and then calls LuaJIT's own function,
+ * which needs less memory for joining them than a copy here would.
+ */
 static int table_concat(lua_State *lua) {
     (void)luaL_optstring(lua, 2, "");
     luaL_checktype(lua, 1, LUA_TTABLE);
@@ -69,7 +72,9 @@ static int compare_counted(lua_State *lua) {
     return 1;
 }
 
-/** Sorts numbers by merging, with room for as many more. Returns the one of the two arrays with the result.
+/**
+ * Merge-sorts the `count` numbers in `from`, and uses `to` as scratch space of the same size. Returns
+ * whichever of the two arrays holds the result.
  */
 static lua_Number *merge_sort(lua_State *lua, lua_Number *from, lua_Number *to, size_t count) {
     for (size_t width = 1; width < count; width *= 2) {
@@ -89,8 +94,9 @@ static lua_Number *merge_sort(lua_State *lua, lua_Number *from, lua_Number *to, 
 }
 
 /**
- * Sorts the table at index 1 in a C array, if it holds only numbers. Returns false for other tables, and also
- * if there is a NaN or a negative zero, whose places depend on the algorithm.
+ * Sorts the table at index 1 by way of a C array, if the table holds only numbers. Returns false for any
+ * other table and for a very long one. It also returns false if there is a NaN or a negative zero, because
+ * their final positions would depend on the sorting algorithm.
  */
 static bool sort_numbers(lua_State *lua, size_t length) {
     enum { LENGTH_MAX = 32768 }; /* This limits the extra memory, and the time between two ticks. */
@@ -115,8 +121,9 @@ static bool sort_numbers(lua_State *lua, size_t length) {
 }
 
 /**
- * Implements table.sort(). Quicksort takes quadratic time on crafted input, and the hook sees only
- * comparisons written in Lua. Other comparisons are therefore wrapped in compare_counted().
+ * Implements table.sort(). Quicksort takes quadratic time on crafted input, so a sort must be stoppable. The
+ * count hook runs only in comparison functions that are written in Lua. Other comparisons are therefore
+ * wrapped in compare_counted().
  */
 static int table_sort(lua_State *lua) {
     enum { SHORT_MAX = 128 };
