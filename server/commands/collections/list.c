@@ -355,7 +355,7 @@ const struct bzs_command bzs_commands_list[] = {
      .family = BZS_FAMILY_LIST,
      .since = "1.0.0",
      .summary = "Removes the first, the last or all occurrences of an element.",
-     .complexity = "O(N) for N elements before the pivot",
+     .complexity = "O(N) for N elements that are compared",
      .arguments = "key:key count:integer element"},
     {.name = "lpos",
      .handler = run_lpos,
@@ -366,7 +366,7 @@ const struct bzs_command bzs_commands_list[] = {
      .family = BZS_FAMILY_LIST,
      .since = "6.0.6",
      .summary = "Finds the positions of an element in a list.",
-     .complexity = "O(N) for N elements before the pivot",
+     .complexity = "O(N) for N elements that are compared",
      .arguments = "key:key element ?rank:integer=RANK ?num-matches:integer=COUNT ?len:integer=MAXLEN"},
     {.name = NULL},
 };
