@@ -34,9 +34,10 @@
  * An expression is limited to 64 KiB, 8,192 operands and operators, 128 properties, 64 levels of nesting and
  * 32 arguments of a function. A time format is limited to 256 bytes.
  *
- * The filter of an index is also limited to a cost of 256. An operator or function costs 1 for each property
- * that it receives, either directly or within a computed string. `upper`, `lower`, `format`, `split` and
- * `geodistance` cost 8 instead, because they allocate memory.
+ * The filter of an index is also limited to a cost of 256. That cost is a sum over its operators and
+ * functions. Each of them costs 1 for every property that it receives, either directly or as part of a
+ * computed string. `upper`, `lower`, `format`, `split` and `geodistance` cost 8 instead, because they
+ * allocate memory.
  */
 #ifndef BLITZDB_AGGREGATE_H
 #define BLITZDB_AGGREGATE_H

@@ -5,8 +5,8 @@
  * An attachment holds metadata, such as the version of a schema. Attachments are stored in the log, in
  * snapshots and in backups. Flushes, expiry and eviction do not remove them, scans do not return them, and
  * they do not count against the memory limit. Names that begin with `blitzdb.` belong to the server, and
- * names that begin with `blitzdb.index.` cannot be set. The first attachment raises the directory to format
- * 4.
+ * names that begin with `blitzdb.index.` cannot be set. Storing the first attachment upgrades the database's
+ * directory to file format 4.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
  * its handle (see durability.h), and status.h describes the state after a failed write.
@@ -23,10 +23,10 @@ extern "C" {
 #endif
 
 /**
- * While an attachment of this name exists, maintenance removes no expired keys or fields. They are still
- * absent for every call outside a section of the kind ::BLITZDB_SECTION_REPLAYS. A program that applies the
- * changes of another database needs this, because a change that is still in transit may extend the life of a
- * key.
+ * While an attachment of this name exists, maintenance removes no expired keys or fields. Calls still treat
+ * expired keys and fields as absent, except in a section of the kind ::BLITZDB_SECTION_REPLAYS. A program
+ * that applies the changes of another database needs this attachment, because a change that is still in
+ * transit may extend the life of a key.
  * @since 0.1.2
  */
 #define BLITZDB_ATTACHMENT_KEEP_EXPIRED "blitzdb.keep-expired"
@@ -74,8 +74,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_get(blitzdb *db,
 /**
  * @brief Replaces the bytes of an attachment from an offset on, and logs only the new bytes.
  *
- * With an offset of 0 this is blitzdb_attachment_set(), whose other statuses apply too. Any other offset
- * raises the directory to format 7.
+ * With an offset of 0 the call works like blitzdb_attachment_set(). Any other offset upgrades the database's
+ * directory to file format 7. The call can also return the other statuses of blitzdb_attachment_set().
  *
  * @param[in] db,name as for blitzdb_attachment_set().
  * @param[in] offset the number of bytes to keep.
@@ -96,7 +96,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_set_tail(blitzdb
 /**
  * @brief Returns a newly allocated copy of the bytes of an attachment from an offset on.
  *
- * With an offset of 0 this is blitzdb_attachment_get(), whose other statuses apply too.
+ * With an offset of 0 the call works like blitzdb_attachment_get(). It can also return the other statuses of
+ * that function.
  *
  * @param[in] db,name as for blitzdb_attachment_get().
  * @param[in] offset the number of bytes to skip.

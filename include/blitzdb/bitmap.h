@@ -9,9 +9,9 @@
  *
  * Every call is atomic, and any thread may call it. A write is as durable as its handle. The calls also take
  * the handle of a section or of a transaction. The writes also take the handle of a batch: they then run at
- * the commit and set no outputs. The outputs of a call that failed have no meaning, unless it says otherwise.
- * In a transaction, a write that runs out of memory after staging a part of its bytes also makes the commit
- * fail.
+ * the commit and set no outputs. After a failure the outputs are undefined, unless the function's description
+ * says otherwise. In a transaction, a write that runs out of memory after staging a part of its bytes also
+ * makes the commit fail.
  */
 #ifndef BLITZDB_BITMAP_H
 #define BLITZDB_BITMAP_H
@@ -183,7 +183,7 @@ enum blitzdb_bitfield_operation {
 enum blitzdb_bitfield_overflow {
     BLITZDB_BITFIELD_WRAP = 0,     /**< the high bits are dropped */
     BLITZDB_BITFIELD_SATURATE = 1, /**< the smallest or the largest number of the field is stored */
-    BLITZDB_BITFIELD_FAIL = 2,     /**< the field stays as it is, and its result says so */
+    BLITZDB_BITFIELD_FAIL = 2,     /**< the field is unchanged, and the result has `overflowed` set */
 };
 
 /** One operation on an integer that is stored at any bit of a string, most significant bit first. */
@@ -193,7 +193,7 @@ typedef struct blitzdb_bitfield {
     uint32_t width;     /**< the width in bits: 1 to 64 if the field is signed, otherwise 1 to 63 */
     uint32_t is_signed; /**< non-zero if the field is in two's complement */
     uint64_t offset;    /**< the position of the field's first bit, less than 2^32 */
-    /** the number to store or to add; a negative number overflows an unsigned field when stored */
+    /** The number to store or to add. Storing a negative number in an unsigned field is an overflow. */
     int64_t value;
 } blitzdb_bitfield;
 

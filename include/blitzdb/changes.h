@@ -103,11 +103,12 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_read(blitzdb *db, u
  * @retval BLITZDB_CORRUPT the bytes are damaged.
  * @retval BLITZDB_VERSION the bytes have a newer format.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
- * @retval BLITZDB_LOG_FAILED a consensus follower has emptied itself. Only this status reports that.
+ * @retval BLITZDB_LOG_FAILED a consensus follower has emptied itself. No other status means that the follower
+ * has lost its data.
  * @retval BLITZDB_UNSUPPORTED the database is not a replica.
- * @retval BLITZDB_BUSY another thread is applying changes or promoting the replica; no byte was consumed or
- * discarded. Or a frame must wait until blitzdb_consensus_snapshot() ends; the bytes of this call were not
- * consumed from that frame on.
+ * @retval BLITZDB_BUSY there are two cases. If another thread is applying changes or promoting the replica,
+ * no byte was consumed or discarded. If a frame must wait until blitzdb_consensus_snapshot() ends, the call
+ * has consumed only the bytes before that frame.
  * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads

@@ -64,7 +64,8 @@ enum blitzdb_range_kind {
     BLITZDB_RANGE_ALL = 0,   /**< the range has no bounds */
     BLITZDB_RANGE_RANK = 1,  /**< `first` and `last`; for lists and sorted sets */
     BLITZDB_RANGE_SCORE = 2, /**< `min_score` and `max_score`; for sorted sets */
-    BLITZDB_RANGE_BYTES = 3, /**< `min` and `max`; for sorted sets whose members ascend with their ranks */
+    /** `min` and `max`; for sorted sets whose members are in lexicographic order (BYLEX) */
+    BLITZDB_RANGE_BYTES = 3,
 };
 
 /** Options of a range, combined with `|`. */
@@ -197,8 +198,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_find(blitzdb *db
  * @param[in] type the ::blitzdb_type that the key must hold, or ::BLITZDB_TYPE_NONE for any collection.
  * @param[in,out] cursor 0 to begin; it is set to 0 when the iteration is complete. It stays valid until the
  * database is closed.
- * @param[in] count the approximate number of elements. The call may return a hundred more, or none. A compact
- * hash or set is returned whole.
+ * @param[in] count the approximate number of elements. The call may return a hundred elements more than this,
+ * or no elements at all. A compact hash or set is returned whole.
  * @param[in] see,user called for each element.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
@@ -286,7 +287,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_remove(blitzdb *
                                                                        blitzdb_outcome *outcome_out);
 
 /**
- * @brief Removes a range of a list or sorted set. A range that has only a `limit` makes this a pop.
+ * @brief Removes a range of a list or sorted set. To pop elements, pass a range that has only a `limit`.
  *
  * @param[in] db,key,key_size the handle and the key.
  * @param[in] type the ::blitzdb_type that the key must hold, or ::BLITZDB_TYPE_NONE for any collection.
@@ -301,7 +302,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_remove(blitzdb *
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length, for each member of a sorted set but only once for a list.
+ * logarithmic in the length. A sorted set has this cost for each removed member, and a list has it only once.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_take(blitzdb *db, const void *key,
@@ -337,8 +338,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_compact_limit(blitzdb *
 /**
  * @brief Returns a handle through which calls on keys are part of a transaction.
  *
- * The calls see what was staged, and stage what they change. The transaction must have named all of their
- * keys. Before version 0.1.2 the handle took only calls on collections.
+ * Calls through the handle see the transaction's uncommitted (staged) changes, and their own changes are
+ * staged too. They may use only keys that were named when the transaction began. Before version 0.1.2 the
+ * handle took only calls on collections.
  *
  * A call that concerns the whole database (a scan, a count, a query, a flush, a snapshot, a setting) or
  * another key returns ::BLITZDB_INVALID, and blitzdb_handle_error() says why. The memory limit is checked and
@@ -365,11 +367,12 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_handle(blitzdb_txn *txn
 /**
  * @brief Returns a handle through which writes to keys are added to a batch.
  *
- * Each write is one change of the batch, in the keyspace that the batch has selected then, unless its keys
- * name their own. It is evaluated at the commit, so it writes no results and calls no callbacks. Any status
- * other than ::BLITZDB_OK that it would return makes the commit fail, but removing an absent key, field,
- * member or expiry does not. blitzdb_persist(), blitzdb_get_and_del() and blitzdb_del_if() need their key to
- * exist. Before version 0.1.2 the handle took only writes to collections.
+ * Each write becomes one change of the batch. It uses the keyspace that the batch has selected when the write
+ * is added, unless its key arguments specify a keyspace. The write runs at the commit, so it sets no outputs
+ * and calls no callbacks. If it would return any status other than ::BLITZDB_OK, the commit fails. Removing
+ * an absent key, field, member or expiry does not count as a failure. However, blitzdb_persist(),
+ * blitzdb_get_and_del() and blitzdb_del_if() need their key to exist. Before version 0.1.2 the handle took
+ * only writes to collections.
  *
  * A read, blitzdb_derive() and a call that concerns the whole database return ::BLITZDB_INVALID, and
  * blitzdb_handle_error() says why.

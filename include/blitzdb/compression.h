@@ -3,8 +3,9 @@
  * @brief Compression of strings and JSON documents in memory, with a dictionary that the database trains.
  *
  * Maintenance (blitzdb_pump() or the background thread) compresses values of 64 bytes to 64 KiB. A write at
- * the memory limit does so before it evicts, and blitzdb_open() does so while it loads. A value stays plain
- * if it does not shrink by a sixteenth, if it is used often, or if an index covers its key.
+ * the memory limit also compresses values before it evicts keys, and blitzdb_open() compresses them while it
+ * loads the data. A value stays plain if it does not shrink by a sixteenth, if it is used often, or if an
+ * index covers its key.
  *
  * Calls, files and replicas see the plain bytes. If a value cannot be decompressed, because an allocation or
  * the codec fails, the call that needs it returns ::BLITZDB_NO_MEMORY and the value stays as it was. A call
@@ -35,8 +36,9 @@ extern "C" {
  * @brief Finds a ready-made codec, and loads its shared library.
  *
  * "lz4" needs liblz4.so.1 (Debian: liblz4-1), and "zstd" needs libzstd.so.1 (libzstd1). Both train their
- * dictionaries with libzstd. Without it, LZ4 uses the samples themselves, which saves less. A statically
- * linked program cannot load libraries, and must fill in a ::blitzdb_codec itself.
+ * dictionaries with libzstd. Without libzstd, LZ4 uses the sample values themselves as its dictionary, which
+ * saves less memory. A statically linked program cannot load libraries, and must fill in a ::blitzdb_codec
+ * itself.
  *
  * @param[in] name "lz4", "zstd", or "no" for no codec.
  * @param[out] codec_out receives the table, or NULL for "no".

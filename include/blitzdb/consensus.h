@@ -3,12 +3,13 @@
  * @brief A database as the state machine of a consensus protocol such as Raft.
  *
  * A database that is opened with ::BLITZDB_OPEN_CONSENSUS has no files. It starts as an empty follower at log
- * position 0. On the leader a write is visible at once, and becomes durable when you report that it is
- * committed. See docs/library.md.
+ * position 0. Its log is replicated in *frames*, each of which holds the changes that the leader has logged
+ * since the previous frame. On the leader a write is visible at once, and becomes durable when you report
+ * that it is committed. See docs/library.md.
  *
  * With ::BLITZDB_OPEN_DETACHED and a path, the follower starts with the data of that directory, at log
- * position 1. Other nodes need a blitzdb_consensus_snapshot() of it. Afterwards, blitzdb_format_used()
- * returns the format that the snapshot needs.
+ * position 1. The other nodes must get these data from a blitzdb_consensus_snapshot() of this follower. After
+ * that call, blitzdb_format_used() returns the format that the snapshot needs.
  *
  * The *exclusive calls* must not overlap each other. They are blitzdb_consensus_lead(),
  * blitzdb_consensus_follow(), blitzdb_consensus_clear(), blitzdb_consensus_propose() and
@@ -134,9 +135,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_commit(blitzdb *d
  * @brief Returns a log position after the last change that may have affected a key on the leader.
  *
  * Call it after you have read the key. Once the position is committed, the read has seen only committed data,
- * even if changes of other keys are still uncommitted. The position may be later than necessary: a flush, a
- * swap of keyspaces, a change of an attachment or a change of thousands of keys counts for every key, a name
- * counts for every keyspace, and the hashes of two keys may collide.
+ * even if changes of other keys are still uncommitted. The position may be later than necessary, for three
+ * reasons. A flush, a swap of keyspaces, a change of an attachment or a change of thousands of keys counts as
+ * a change of every key. Keys of the same name in different keyspaces share one position. The hashes of two
+ * keys may also collide.
  *
  * @param[in] db,key,key_size the handle and the key, which need not exist.
  * @return a position up to blitzdb_log_position(). It is 0 if nothing has affected the key since

@@ -8,7 +8,8 @@
  *
  * Every call is atomic, and any thread may call it. A write is as durable as its handle. The calls also take
  * the handle of a section or of a transaction. The writes also take the handle of a batch: they then run at
- * the commit and set no outputs. The outputs of a call that failed have no meaning, unless it says otherwise.
+ * the commit and set no outputs. After a failure the outputs are undefined, unless the function's description
+ * says otherwise.
  */
 #ifndef BLITZDB_DECIMAL_H
 #define BLITZDB_DECIMAL_H

@@ -21,7 +21,7 @@ extern "C" {
 /** Versions of RDB, the format of payloads, by the first server that reads them. */
 enum blitzdb_rdb_version {
     BLITZDB_RDB_REDIS_5 = 9,    /**< has streams */
-    BLITZDB_RDB_REDIS_7 = 10,   /**< counts the entries that a stream was given and that a group has read */
+    BLITZDB_RDB_REDIS_7 = 10,   /**< counts the entries added to a stream and those read by a group */
     BLITZDB_RDB_REDIS_7_2 = 11, /**< records when a consumer was last active */
     BLITZDB_RDB_REDIS_7_4 = 12, /**< has hash fields that expire */
     BLITZDB_RDB_REDIS_8_8 = 14, /**< has pending entries that belong to no consumer */
@@ -42,8 +42,9 @@ typedef struct blitzdb_dump_options {
      * Default: 14, which omits nothing. */
     uint32_t stream_version;
     /**
-     * The time to write for each time of a stream's consumer that is exactly 1. A database with a stopped
-     * clock records 1 while it replays a log. By default such times are kept.
+     * If a stream consumer's seen time or active time is exactly 1, the dump writes this time instead. A
+     * database records the time 1 while it replays a log with its clock stopped. By default such times are
+     * written unchanged.
      */
     int64_t replayed_ms;
 } blitzdb_dump_options;
@@ -99,8 +100,8 @@ typedef struct blitzdb_restore_options {
  * @param[in] key,key_size the key.
  * @param[in] payload,size the payload.
  * @param[in] options NULL selects the defaults.
- * @param[out] outcome_out `added` is 1 if the value was stored. Otherwise it had expired, and `removed` is 1
- * if that has removed an old value. May be NULL.
+ * @param[out] outcome_out `added` is 1 if the value was stored. Otherwise the value had already expired, and
+ * `removed` is 1 if the call deleted an old value of the key. May be NULL.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_CONDITION_FAILED the key exists, and `replace` is not set.
  * @retval BLITZDB_DAMAGED_PAYLOAD the payload is damaged, or holds an unknown type such as that of a module.

@@ -3,8 +3,9 @@
  * @brief Limits the log format that a database writes, so that older versions can still read its log.
  *
  * Format 7 logs only the bytes that a write changes. Version 0.1.1 and earlier refuse it. A database that is
- * limited to format 4 gives the same results, but logs a whole value for each of these writes. Format 4
- * has no JSON documents and no keyspaces from 16 on, so such writes fail with ::BLITZDB_FORMAT_LIMIT.
+ * limited to format 4 gives the same results, but logs the whole value even if a write changes only a part of
+ * it. Format 4 has no JSON documents and no keyspaces from 16 on, so such writes fail with
+ * ::BLITZDB_FORMAT_LIMIT.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */

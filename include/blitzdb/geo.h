@@ -135,9 +135,10 @@ enum blitzdb_geo_flags {
 };
 
 /**
- * Replacements for the library's own trigonometric functions, which exist so that it does not need libm.
- * Fewer than 1 % of distances differ from those computed with glibc, and only in the last bits. Pass `sin`,
- * `cos` and `asin` if distances must equal those of a Redis server on the same machine bit for bit.
+ * Trigonometric functions that replace the built-in ones. The library has built-in functions so that it does
+ * not need libm. With the built-in functions, fewer than 1 % of distances differ from those computed with
+ * glibc, and only in the last bits. Pass `sin`, `cos` and `asin` if distances must equal those of a Redis
+ * server on the same machine bit for bit.
  */
 typedef struct blitzdb_geo_math {
     double (*sine)(double);    /**< returns the sine of an angle in radians */
@@ -187,8 +188,9 @@ typedef struct blitzdb_geo_query {
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length of the set, and O(n log k) for k results among n members in and near the area.
- * If the nearest k are wanted and lie well inside the area, n counts only the members around those.
+ * logarithmic in the length of the set, and O(n log k) for k results among n members in and near the area. If
+ * the query asks for the k nearest members and they lie well inside the area, n counts only the members close
+ * to these results.
  * @since 0.1.2
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_geo_search(blitzdb *db, const void *key, size_t key_size,
@@ -226,7 +228,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_geo_store(blitzdb *db, cons
 /**
  * @brief Counts the members in and near an area without reading them.
  *
- * A search without a `limit` examines this many. The call ignores `limit` and `work_max`.
+ * The count is the number of members that a search without a `limit` would examine. The call ignores `limit`
+ * and `work_max`.
  *
  * @param[in] db any handle except that of a batch.
  * @param[in] key,key_size the key.

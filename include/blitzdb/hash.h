@@ -139,7 +139,7 @@ enum blitzdb_field_result {
 };
 
 /**
- * @brief Sets or removes the expiry of fields. blitzdb_collection_find() reads it.
+ * @brief Sets or removes the expiry of fields. To read an expiry, use blitzdb_collection_find().
  *
  * @param[in] db,key,key_size the handle and the key.
  * @param[in] count,fields the fields; only `data` and `size` are read.
@@ -195,7 +195,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hash_set_and_expire(
  * @param[in] count,fields the fields; only `data` and `size` are read.
  * @param[in] expire_at_ms,flags as for blitzdb_hash_expire_at().
  * @param[in] see,user called for each field before it is changed, with NULL if it is absent. The key is
- * locked meanwhile, and the result is ignored. The call can still fail afterwards. May be NULL.
+ * locked during the callback, and the callback's return value is ignored. The call can still fail afterwards.
+ * May be NULL.
  * @param[out] outcome_out receives a summary of the changes; may be NULL.
  * @retval BLITZDB_OK success, even if none of the fields existed.
  * @retval BLITZDB_OUT_OF_RANGE the time is later than ::BLITZDB_EXPIRE_MAX_MS.

@@ -24,11 +24,11 @@ extern "C" {
 /**
  * @brief Sets how much history the database keeps, and begins to record time marks.
  *
- * If both limits are 0, only the current snapshot and the WAL after it are kept. Otherwise older files stay
- * until a limit is passed or the disk is full, and are then removed from the oldest snapshot on. The limits
- * are stored in the directory and apply to every later open, except that ::BLITZDB_OPEN_NO_LOG discards the
- * history. Maintenance (blitzdb_pump() or the background thread) writes a mark every 100 ms in which the log
- * has grown, and removes files as they age.
+ * If both limits are 0, only the current snapshot and the WAL after it are kept. Otherwise older files are
+ * kept until a limit is exceeded or the disk is full. They are then removed, beginning with the oldest
+ * snapshot. The limits are stored in the directory and apply to every later open, except that
+ * ::BLITZDB_OPEN_NO_LOG discards the history. Maintenance (blitzdb_pump() or the background thread) writes a
+ * mark every 100 ms in which the log has grown, and removes files as they age.
  *
  * @param[in] db the database handle.
  * @param[in] seconds how far back recovery must reach. 0 means that only `bytes` limits the history.
@@ -40,8 +40,8 @@ extern "C" {
  * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Durability
- * the limits are on disk when the call returns. Time marks are not synced, so a power failure can make the
- * last times before it less precise.
+ * the limits are on disk when the call returns. Time marks are not synced, so recovery to a time shortly
+ * before a power failure can be less precise.
  * @par Complexity
  * linear in the number of files in the directory.
  * @since 0.1.2
@@ -69,7 +69,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_history_stats(blitzdb *db, 
 /** A point in the history. */
 typedef struct blitzdb_history_point {
     int64_t time_ms;   /**< a Unix time by which the log had reached the position, or 0 if it is unknown */
-    uint64_t position; /**< as of blitzdb_log_position() */
+    uint64_t position; /**< a log position, as blitzdb_log_position() returns it */
 } blitzdb_history_point;
 
 /** The kinds of event that blitzdb_history_list() reports. */
@@ -87,7 +87,7 @@ enum blitzdb_history_kind {
 /** Something that destroyed data, or a gap in the history. */
 typedef struct blitzdb_history_event {
     uint32_t kind;           /**< ::blitzdb_history_kind */
-    uint32_t keyspace;       /**< the number that users selected at that time */
+    uint32_t keyspace;       /**< the number that the keyspace had at the time of the event */
     uint32_t other_keyspace; /**< only for a swap */
     uint32_t key_size;       /**< the bytes in `key` */
     uint64_t count;          /**< see ::blitzdb_history_kind */
@@ -99,7 +99,7 @@ typedef struct blitzdb_history_event {
 /** Receives an event, which is valid during the call only. Events arrive in the order of the log. */
 typedef void (*blitzdb_history_event_fn)(void *user, const blitzdb_history_event *event);
 
-/** The history of a consensus database (consensus.h), whose files belong to you. */
+/** The history of a consensus database (consensus.h), whose log and snapshots your program stores itself. */
 typedef struct blitzdb_history_source {
     /** For each snapshot, oldest first, the position from which it is complete. Position 0 is the empty
      * database. */
@@ -108,8 +108,9 @@ typedef struct blitzdb_history_source {
     const blitzdb_history_point *marks; /**< the time marks, in the order of their positions */
     size_t mark_count;                  /**< the length of `marks` */
     /**
-     * Passes `fn` the bytes of a snapshot and then all committed frames after it, as for
-     * blitzdb_changes_apply(), until `fn` returns a value other than 0. After a failure it fills `error`.
+     * This callback must pass `fn` the bytes of a snapshot and then all committed frames after it, in the
+     * form that blitzdb_changes_apply() takes. It must stop when `fn` returns a value other than 0. If the
+     * callback fails, it fills `error`.
      */
     blitzdb_status (*read)(void *user, size_t snapshot, blitzdb_changes_fn fn, void *fn_user,
                            blitzdb_error *error);
@@ -121,14 +122,17 @@ typedef struct blitzdb_history_source {
 
 /** How to read a history. Zero means the default in every field. */
 typedef struct blitzdb_history_options {
-    size_t struct_size;                   /**< sizeof(blitzdb_history_options) as the caller compiled it */
-    const blitzdb_env *env;               /**< default blitzdb_env_default() */
-    blitzdb_error *error;                 /**< filled when the call fails; default none */
-    blitzdb_progress_fn progress;         /**< receives the progress, and can cancel the call; default none */
-    blitzdb_history_event_fn event;       /**< receives the events of a listing; default none */
-    void *user;                           /**< handed to `progress` and `event` */
-    uint64_t deletions_min;               /**< the keys in a second, or elements in one change, that make an
-                                               event; default 1000 */
+    size_t struct_size;             /**< sizeof(blitzdb_history_options) as the caller compiled it */
+    const blitzdb_env *env;         /**< default blitzdb_env_default() */
+    blitzdb_error *error;           /**< filled when the call fails; default none */
+    blitzdb_progress_fn progress;   /**< receives the progress, and can cancel the call; default none */
+    blitzdb_history_event_fn event; /**< receives the events of a listing; default none */
+    void *user;                     /**< handed to `progress` and `event` */
+    /**
+     * A listing reports an event if at least this many keys are deleted in one second, or if one change
+     * removes at least this many elements. The default is 1000.
+     */
+    uint64_t deletions_min;
     const blitzdb_history_source *source; /**< read instead of the directory; default none */
     /** the names of attachments that a restore leaves out, followed by NULL; default none */
     const char *const *omitted_attachments;
@@ -165,10 +169,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_history_list(const char *pa
  * @brief Writes a new database with the data as of a time or a log position.
  *
  * The source is neither locked nor changed, so its database may be open. A change or transaction is included
- * if it ends at or before the position. A time means the position of the last mark up to that time, so the
- * result has no later write. A time that is ambiguous because the clock was set back is refused with
- * ::BLITZDB_NOT_FOUND. Keys keep their deadlines, and those that have passed expire when the new database is
- * opened.
+ * if it ends at or before the position. A time is converted to the position of the last time mark at or
+ * before it, so the new database contains no write made after that time. A time that is ambiguous because the
+ * clock was set back is refused with ::BLITZDB_NOT_FOUND. Keys keep their deadlines, and those that have
+ * passed expire when the new database is opened.
  *
  * @param[in] path the directory of the database. With `options->source` it only appears in messages.
  * @param[in] out_path the new directory, which is absent or empty. Its parent must exist.

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Estimates the number of distinct elements in 12 KiB, with a standard error of 0.81 %.
+ * @brief HyperLogLogs, which use 12 KiB of memory to estimate the number of distinct elements, with a
+ * standard error of 0.81 %.
  *
  * A HyperLogLog is a string in the format of Redis, so blitzdb_get() and blitzdb_set() can move it between
  * BlitzDB and Redis. It starts in a sparse encoding of a few bytes, and changes to the dense encoding when it
@@ -9,9 +10,9 @@
  *
  * Every call is atomic, and any thread may call it. A write is as durable as its handle. The calls also take
  * the handle of a section or of a transaction. The writes also take the handle of a batch: they then run at
- * the commit and set no outputs. The outputs of a call that failed have no meaning, unless it says otherwise.
- * In a transaction, a write that runs out of memory after staging a part of its bytes also makes the commit
- * fail.
+ * the commit and set no outputs. After a failure the outputs are undefined, unless the function's description
+ * says otherwise. In a transaction, a write that runs out of memory after staging a part of its bytes also
+ * makes the commit fail.
  */
 #ifndef BLITZDB_HYPERLOGLOG_H
 #define BLITZDB_HYPERLOGLOG_H

@@ -8,9 +8,10 @@
  * for an index fails, the write still succeeds, and background maintenance or the next query rebuilds the
  * index.
  *
- * The values of a field in a JSON document are the matches of its path, and the elements of those that are
- * arrays. Words are strings, `true` or `false`, a point is a string, and a vector is an array of numbers.
- * Values of other kinds are left out. A key matches if any value does, and is sorted by the first value.
+ * In a JSON document, the values of a field are the matches of the field's path. If a match is an array, its
+ * elements are values of the field. A word field takes strings, `true` and `false`, a point field takes
+ * strings, and a vector field takes arrays of numbers. Values of the wrong kind are not indexed. A key
+ * matches a filter if any of its values matches, and is sorted by its first value.
  *
  * A unique constraint is checked against the final state of a call, a batch or a transaction; in a section it
  * is checked after each call. Expired data do not count, and a replica never refuses a change from its
@@ -125,8 +126,11 @@ typedef struct blitzdb_index {
     const blitzdb_field *fields; /**< the fields, at least one */
     size_t field_count;          /**< the number of fields */
     blitzdb_bytes note;          /**< up to 1 MiB of your own data, stored with the declaration */
-    /** For each field, how much a word in it counts in a relevance score. For an approximate vector field, it
-     * is the default of blitzdb_query::breadth instead. NULL gives every field the weight 1. Since 0.1.2 */
+    /**
+     * One weight for each field, which says how much a word in that field counts in a relevance score. For an
+     * approximate vector field, the number is not a weight but the default of blitzdb_query::breadth. NULL
+     * gives every field the weight 1. Since 0.1.2
+     */
     const double *weights;
     /** The language in which text is stemmed, such as "english". It needs `stem` in ::blitzdb_options. With
      * NULL, a word matches only itself. Since 0.1.2 */
@@ -162,7 +166,7 @@ typedef void (*blitzdb_index_fn)(void *user, const blitzdb_index_info *info);
  * @brief Creates an index in the handle's keyspace, and builds it without blocking readers or writers.
  *
  * The index becomes visible, and replaces an older one, only when it is complete. With
- * ::BLITZDB_INDEX_BACKGROUND both happen immediately, before the index is built.
+ * ::BLITZDB_INDEX_BACKGROUND it becomes visible and replaces the older index immediately, before it is built.
  *
  * @param[in] db any handle of the database. A section needs the option `whole`; an optimistic transaction
  * becomes an ordinary section.

@@ -80,7 +80,9 @@ typedef struct blitzdb_json_value {
     size_t size;      /**< the size of `data` */
     const char *name; /**< for a child of a match: its name if it is a member, and otherwise NULL */
     size_t name_size; /**< the size of `name` */
-    /** The bytes of a string or the children of an array or an object, unless the operation says otherwise.
+    /**
+     * The length of a string in bytes, or the number of children of an array or an object, unless the
+     * operation defines another result.
      */
     int64_t result;
     size_t index;        /**< the number of the match, from 0; in a parser, the offset of the token */
@@ -201,9 +203,9 @@ enum blitzdb_json_operation {
     BLITZDB_JSON_TEXTS = 4,    /**< Passes the match as JSON text in `data`. */
     /**
      * Calls back once, with the reply of JSON.GET in `data`. The `values` are the paths; none means the root.
-     * A JSONPath gives an array of its matches, and a legacy path its first match. Several paths give an
-     * object with a member for each, and count as legacy paths only if all of them are. If a legacy path
-     * matches nothing, `is_skipped` is set and `index` is the number of that path.
+     * A JSONPath gives an array of its matches, and a legacy path gives its first match. Several paths give
+     * an object with one member for each path. If any of them is a JSONPath, all are treated as JSONPaths. If
+     * a legacy path matches nothing, `is_skipped` is set and `index` is the number of that path.
      */
     BLITZDB_JSON_PRINT = 5,
     /**
@@ -220,17 +222,19 @@ enum blitzdb_json_operation {
     BLITZDB_JSON_CLEAR = 19,
     BLITZDB_JSON_TOGGLE = 20,    /**< Negates a boolean, and passes the new one. */
     BLITZDB_JSON_INCREMENT = 21, /**< Adds the value to a number, and passes the sum, also as text. */
-    BLITZDB_JSON_MULTIPLY = 22,  /**< Multiplies a number by the value, and passes the product likewise. */
-    BLITZDB_JSON_CONCAT = 23,    /**< Appends the value to a string. `result` is the new size. */
-    BLITZDB_JSON_APPEND = 24,    /**< Appends the values to an array. `result` is the new length. */
-    BLITZDB_JSON_INSERT = 25,    /**< Inserts the values before index `start`. `result` is the new length. */
+    /** Multiplies a number by the value, and passes the product, also as text. */
+    BLITZDB_JSON_MULTIPLY = 22,
+    BLITZDB_JSON_CONCAT = 23, /**< Appends the value to a string. `result` is the new size. */
+    BLITZDB_JSON_APPEND = 24, /**< Appends the values to an array. `result` is the new length. */
+    BLITZDB_JSON_INSERT = 25, /**< Inserts the values before index `start`. `result` is the new length. */
     /**
      * Removes the element of an array that is nearest to index `start`, and passes it as JSON text in `data`,
      * which is NULL if the array was empty. `result` is the new length.
      */
     BLITZDB_JSON_POP = 26,
-    BLITZDB_JSON_TRIM = 27,  /**< Keeps the elements from `start` to `stop`. `result` is the new length. */
-    BLITZDB_JSON_POWER = 28, /**< Raises a number to the value, and passes the power like a sum. */
+    BLITZDB_JSON_TRIM = 27, /**< Keeps the elements from `start` to `stop`. `result` is the new length. */
+    /** Raises a number to the power of the value, and passes the result, also as text. */
+    BLITZDB_JSON_POWER = 28,
 };
 
 /** The arguments of blitzdb_json_read() and blitzdb_json_update(). @since 0.1.2 */
@@ -245,8 +249,8 @@ typedef struct blitzdb_json_request {
     int64_t start;                 /**< an index in an array; -1 is the last element */
     int64_t stop;                  /**< another such index */
     const char *indent;  /**< for JSON text: a zero-terminated string for each level of nesting, or NULL */
-    const char *newline; /**< likewise, the end of a line */
-    const char *space;   /**< likewise, what follows a colon */
+    const char *newline; /**< for JSON text: the zero-terminated line ending, or NULL */
+    const char *space;   /**< for JSON text: the zero-terminated string after a colon, or NULL */
 } blitzdb_json_request;
 
 /** Initializes a ::blitzdb_json_request. @since 0.1.2 */
@@ -256,7 +260,7 @@ typedef struct blitzdb_json_request {
  * @brief Passes every value that a path matches to a callback.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] request the path, and an operation before ::BLITZDB_JSON_SET.
+ * @param[in] request the path, and a read operation (one that is listed before ::BLITZDB_JSON_SET).
  * @param[in] see,user the callback and its first argument.
  * @param[out] error_out receives the details of ::BLITZDB_INVALID; may be NULL.
  * @retval BLITZDB_OK success, even if the path matches nothing or the callback has stopped the call.
@@ -275,11 +279,12 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_json_read(blitzdb *db, cons
 /**
  * @brief Changes every value that a path matches, and then passes a result for each match to a callback.
  *
- * A match to whose kind the operation does not apply is skipped, and its result has that kind. A value that
- * the path matches several times is changed once. A batch does not call the callback.
+ * If the operation does not apply to the kind of a match, that match is skipped, and the callback receives
+ * the kind of the match. A value that the path matches several times is changed once. Through the handle of a
+ * batch, the callback is not called.
  *
  * @param[in] db,key,key_size the handle and the key.
- * @param[in] request the path, and an operation from ::BLITZDB_JSON_SET on; copied.
+ * @param[in] request the path, and a write operation (::BLITZDB_JSON_SET or one listed after it); copied.
  * @param[in] see,user the callback, which may be NULL, and its first argument.
  * @param[out] error_out receives the details of ::BLITZDB_INVALID; may be NULL.
  * @retval BLITZDB_OK success. Except in SET and MERGE, the path may have matched nothing.
@@ -302,8 +307,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_json_update(blitzdb *db, co
 /**
  * @brief Appends a value to a buffer of packed.h, as two elements. It is a ::blitzdb_json_fn, for bindings.
  *
- * The first element has `name` as its bytes, `kind` as its score and `is_skipped` as its expiry. The second
- * has `data` as its bytes, `integer` as its value, `number` as its score and `result` as its expiry.
+ * The members of `value` are stored in those of two ::blitzdb_element structs. The first element has `name`
+ * in `data`, `kind` in `score` and `is_skipped` in `expire_at_ms`. The second has `data` in `data`, the bytes
+ * of `integer` in `value`, `number` in `score` and `result` in `expire_at_ms`.
  *
  * @param[in,out] user a ::blitzdb_packed_elements.
  * @param[in] value the value.
@@ -331,9 +337,10 @@ typedef struct blitzdb_json_parser {
     /** The deepest nesting; 0 means ::BLITZDB_JSON_DEPTH_MAX. A level takes about 250 bytes of stack. */
     uint32_t depth_max;
     /**
-     * As many bytes as the text has. A string with escapes is decoded here, at its own offset, and stays
-     * valid. This may be the text itself, but then the line and the column of an error count the decoded line
-     * ends too. It may be NULL if there is no callback or no backslash in the text.
+     * A buffer that is as large as the text. The parser decodes each string with escapes into this buffer, at
+     * the offset that the string has in the text, and the decoded string stays valid. The buffer may be the
+     * text itself, but then the line and the column of an error also count the decoded newlines. The buffer
+     * may be NULL if there is no callback or no backslash in the text.
      */
     char *scratch;
 } blitzdb_json_parser;
@@ -344,8 +351,9 @@ typedef struct blitzdb_json_parser {
 /**
  * @brief Parses a JSON text without a database, and passes its values, names and ends to a callback.
  *
- * The callback sees an array or an object before its children, and ::BLITZDB_JSON_END after them. `data` is
- * the text of a number. The parser allocates nothing, so the callback may leave it with longjmp().
+ * The callback sees an array or an object before its children, and ::BLITZDB_JSON_END after them. For a
+ * number, `data` holds its text. The parser allocates nothing, so the callback may exit from the parser with
+ * longjmp().
  *
  * @param[in] text,size the text.
  * @param[in] options the options; NULL means the defaults.

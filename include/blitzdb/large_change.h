@@ -2,10 +2,10 @@
  * @file
  * @brief Keeps large changes from delaying the writes to other keys.
  *
- * Two things can make one large change slow for everybody. In consensus mode (consensus.h), all later writes
- * wait until the change has been replicated. And a large result is computed without locks, but is computed
- * again under the locks if another thread changes a source meanwhile. A program can avoid both by answering
- * the events of this header.
+ * A large change can delay other threads in two ways. In consensus mode (consensus.h), all later writes wait
+ * until the change has been replicated. In any mode, a large result is first computed without locks, but is
+ * computed again under the locks if another thread changes a source key meanwhile. A program can avoid both
+ * delays with a callback that handles the events in this header.
  */
 #ifndef BLITZDB_LARGE_CHANGE_H
 #define BLITZDB_LARGE_CHANGE_H
@@ -16,16 +16,16 @@
 extern "C" {
 #endif
 
-/** A string, or the log record of a transaction, is large from this many bytes on. */
+/** A string, or the log record of a transaction, is large if it has at least this many bytes. */
 #define BLITZDB_LARGE_CHANGE_BYTES ((size_t)2 * 1024 * 1024)
 
 /** What a call that makes a large change is about to do. */
 enum blitzdb_large_change_event {
     /**
      * A leader in consensus mode is about to log a piece of the change. If the callback returns nonzero, the
-     * call first waits until its earlier pieces are committed, so that other writes can pass between them.
-     * Another thread must then propose and commit the log. The change takes effect at once after its last
-     * piece.
+     * call first waits until its earlier pieces are committed, so that other writes can be replicated between
+     * the pieces. Another thread must then propose and commit the log. The whole change takes effect
+     * atomically after its last piece.
      */
     BLITZDB_LARGE_CHANGE_PIECE = 1,
     /**
@@ -37,13 +37,14 @@ enum blitzdb_large_change_event {
 };
 
 /**
- * Answers a ::blitzdb_large_change_event. It runs in the thread that makes the change, which holds no lock.
- * It must not write to the database.
+ * Handles a ::blitzdb_large_change_event; each event describes what the return value means. The callback runs
+ * in the thread that makes the change, with no lock held. It must not write to the database.
  */
 typedef int (*blitzdb_large_change_fn)(void *user, uint32_t event);
 
 /**
- * @brief Sets the callback for large changes. Without one, every event counts as answered with 0.
+ * @brief Sets the callback for large changes. Without a callback, the library handles every event as if a
+ * callback had returned 0.
  *
  * The events come from calls outside sections and transactions that set a large string, store or derive a
  * large collection, or remove a large range of a sorted set, and from the transactions that use the functions
@@ -90,8 +91,8 @@ BLITZDB_API void blitzdb_section_allow_pauses(blitzdb_section *section, int allo
  *
  * Call it just before the commit. The pieces have no effect unless the transaction commits, and the pause can
  * cause a conflict like any other. No pieces are logged unless the database is a leader that may log format 7
- * (format.h), the transaction is large, and the callback agrees to ::BLITZDB_LARGE_CHANGE_PIECE. If the
- * pieces cannot be logged, the commit logs the changes as usual.
+ * (format.h), the transaction is large, and the callback returns nonzero for ::BLITZDB_LARGE_CHANGE_PIECE. If
+ * the pieces cannot be logged, the commit logs the changes as usual.
  *
  * @param[in] section an optimistic transaction (optimistic.h).
  * @retval BLITZDB_OK the transaction is paused.
@@ -99,7 +100,7 @@ BLITZDB_API void blitzdb_section_allow_pauses(blitzdb_section *section, int allo
  * @par Threads
  * the thread of the transaction.
  * @par Complexity
- * linear in the size of the changes. It waits for their commit.
+ * linear in the size of the changes. Between pieces, the call waits for consensus to commit earlier pieces.
  * @since 0.1.2
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_log_ahead(blitzdb_section *section);

@@ -18,7 +18,7 @@ extern "C" {
 typedef struct blitzdb_lcs_options {
     size_t struct_size;    /**< sizeof(blitzdb_lcs_options) */
     size_t match_size_min; /**< shorter matches are left out of `matches`, but not out of `text`; default 0 */
-    uint64_t work_max;     /**< limits the product of the two sizes, each plus one; default 2^27 */
+    uint64_t work_max;     /**< the limit of (n + 1) * (m + 1) for strings of n and m bytes; default 2^27 */
 } blitzdb_lcs_options;
 
 /** Consecutive bytes of the subsequence that are also consecutive in both strings. */

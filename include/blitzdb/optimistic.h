@@ -56,9 +56,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_begin_optimistic(
  * transactions never deadlock.
  *
  * @param[in] section the transaction. The call does nothing for an ordinary section.
- * @param[in] keys,count the keys; borrowed for the call. NULL allows every key, and calls on whole keyspaces;
- * from then on every write during a pause is a conflict. The expiry of a key is a conflict only if the
- * transaction has written that key or added it by name.
+ * @param[in] keys,count the keys; borrowed for the call. With NULL, the transaction may use every key and may
+ * make calls on whole keyspaces. From then on, any write to the database during a pause is a conflict. The
+ * expiry of a key is a conflict only if the transaction has written that key or added it by name.
  * @retval BLITZDB_OK the keys are locked, and everything that the transaction has read is still current.
  * @retval BLITZDB_CONDITION_FAILED the transaction has a conflict; roll it back.
  * @retval BLITZDB_NO_MEMORY the keys were not added; the earlier changes of the transaction remain.
@@ -66,7 +66,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_begin_optimistic(
  * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
- * the thread of the transaction. After a pause any thread may call it, and then owns the transaction.
+ * the thread of the transaction. After a pause any thread may call this function, and that thread then owns
+ * the transaction.
  * @par Complexity
  * linear in `count`. After a pause, adding all keys or a key with a unique field is linear in the keys of the
  * transaction.
@@ -79,8 +80,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_add_keys(blitzdb_se
  * @brief Pauses an optimistic transaction: hides its changes and releases its locks.
  *
  * Continue with blitzdb_section_add_keys(), blitzdb_section_end() or blitzdb_section_rollback(). During the
- * pause, a change or expiry of one of its keys is a conflict. So is a swap of keyspaces, and a snapshot can
- * be one too.
+ * pause, a change or expiry of one of its keys is a conflict. A swap of keyspaces is also a conflict, and a
+ * snapshot that begins or ends during the pause can cause one.
  *
  * @param[in] section the transaction, which may already be paused. No ::blitzdb_txn or iterator may be open
  * in it.
@@ -154,8 +155,9 @@ BLITZDB_API size_t blitzdb_section_overhead(const blitzdb_section *section);
 /**
  * @brief Returns the time at which the calls of a section take place.
  *
- * Expiry and idle times in a section are measured from this time. It stands still, except that an optimistic
- * transaction that has no keys yet reads the clock again when it resumes.
+ * Expiry and idle times in a section are measured from this time. The time does not advance during the
+ * section. The only exception is an optimistic transaction that has no keys yet, which reads the clock again
+ * when it resumes.
  *
  * @param[in] section an optimistic transaction or an ordinary section.
  * @return the Unix time in milliseconds; 0 for NULL. For ::BLITZDB_SECTION_REPLAYS it is 1, so that nothing

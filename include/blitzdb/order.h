@@ -20,8 +20,10 @@ extern "C" {
 enum blitzdb_order_mode {
     BLITZDB_ORDER_OFF = 0, /**< no order is kept; this is the state after every open */
     BLITZDB_ORDER_ON = 1,  /**< the order is kept, and the call sorts the existing keys */
-    /** The order is kept. Background maintenance sorts the existing keys, or the first call that needs them
-     * does. */
+    /**
+     * The order is kept. The existing keys are sorted by background maintenance, or by the first call that
+     * needs their order.
+     */
     BLITZDB_ORDER_BACKGROUND = 2,
 };
 
@@ -61,7 +63,8 @@ typedef struct blitzdb_key_range {
 /**
  * @brief Turns the key order of a keyspace on or off, without blocking readers or writers.
  *
- * The setting is not stored. When two keyspaces are swapped, it stays with the number of the keyspace.
+ * The setting is not stored. It belongs to the number of the keyspace, so it does not move with the data when
+ * two keyspaces are swapped.
  *
  * @param[in] db handle; not that of a section.
  * @param[in] mode ::blitzdb_order_mode.

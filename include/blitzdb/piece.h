@@ -32,7 +32,7 @@ typedef struct blitzdb_piece_reader blitzdb_piece_reader;
  *
  * @param[in] db,key,key_size the handle and the key, which is copied.
  * @param[in] piece_bytes the size at which a piece ends, at least 1. A piece holds whole elements, so it can
- * be larger. It has about one element for every 64 of these bytes at most, which bounds the time to apply it.
+ * be larger. A piece also has at most about `piece_bytes` / 64 elements, which bounds the time to apply it.
  * @param[out] reader_out the reader.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
@@ -52,10 +52,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_piece_reader_create(blitzdb
 /**
  * @brief Begins a pass.
  *
- * The pass starts again from nothing if the previous one was not finished, or if the key has changed its
+ * The pass sends the whole value again if the previous pass was not finished, or if the key has changed its
  * type, is a string that has shrunk, or is a collection that has lost half its elements. The reader keeps a
  * copy-on-write read view of a collection, so the pages that are written until the next pass exist twice. For
- * a string it keeps 8 bytes for every 4 KiB.
+ * a string, the reader keeps an 8-byte hash of every 4 KiB, or of every `piece_bytes` if that is less.
  *
  * @param[in] reader the reader.
  * @param[out] expire_at_ms_out receives the expiry of the key as a Unix time in milliseconds, or 0 for never.

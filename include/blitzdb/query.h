@@ -40,8 +40,11 @@ enum blitzdb_test {
     BLITZDB_TEST_EQUAL = 1,
     BLITZDB_TEST_RANGE = 2,  /**< The number or word is between `value` and `upper`. */
     BLITZDB_TEST_PREFIX = 3, /**< A word begins with `value`. */
-    /** The field is at most `upper` away from `value`, which is a vector or a point. A point is two doubles,
-     * and its distance is in metres. Since 0.1.2, `upper.bytes` may give the distance a name for columns. */
+    /**
+     * The field is at most `upper` away from `value`, which is a vector or a point. A point is two doubles,
+     * and its distance is in metres. Since 0.1.2, `upper.bytes` may give the distance a name, by which a
+     * column can refer to it.
+     */
     BLITZDB_TEST_WITHIN = 4,
     BLITZDB_TEST_PRESENT = 5, /**< The field exists. */
     BLITZDB_TEST_AND = 6,     /**< All parts match; true if there are no parts. */
@@ -53,11 +56,15 @@ enum blitzdb_test {
     /** A word matches the pattern `value`, in which `*` stands for any characters, `?` stands for one, and a
      * backslash makes the next one literal. Since 0.1.2 */
     BLITZDB_TEST_PATTERN = 10,
-    /** Every key matches. The parts that match add to its score. If the index has a text field, a part
-       without text adds 1. Since 0.1.2 */
+    /**
+     * Every key matches, and each part that matches a key adds to that key's score. A part that does not
+     * search text adds 1, provided that the index has a text field. Since 0.1.2
+     */
     BLITZDB_TEST_OPTIONAL = 11,
-    /** All parts match, and their score is multiplied by the number `value`. Without text, that score is 1,
-       as for OPTIONAL. Since 0.1.2 */
+    /**
+     * All parts match, and their score is multiplied by the number `value`. If no part searches text, that
+     * score is 1, provided that the index has a text field. Since 0.1.2
+     */
     BLITZDB_TEST_WEIGHT = 12,
 };
 
@@ -67,8 +74,10 @@ enum blitzdb_filter_flags {
     BLITZDB_FILTER_BELOW = 2, /**< A range excludes `upper`. */
     /** A word matches only itself, and not the other words with its stem. Since 0.1.2 */
     BLITZDB_FILTER_VERBATIM = 4,
-    /** A text may have stop words between the words of a phrase. They are given in `upper`, as bytes with a
-     * space between two words. Since 0.1.2 */
+    /**
+     * A text may have stop words between the words of a phrase. The stop words are given in `upper`, as
+     * bytes, separated by spaces. Since 0.1.2
+     */
     BLITZDB_FILTER_SKIP_STOP_WORDS = 8,
 };
 
@@ -127,8 +136,11 @@ enum blitzdb_query_flags {
      * gives another order. Since 0.1.2 */
     BLITZDB_QUERY_RANKED = 2,
     BLITZDB_QUERY_EXACT = 4, /**< searches an approximate vector field exactly; since 0.1.2 */
-    /** A column of a JSON document is the text of an array of all matches of its path. Otherwise it is the
-     * first match: a string, a number (1 or 0 for a boolean), or else its JSON text. Since 0.1.2 */
+    /**
+     * With this flag, a column of a JSON document holds all matches of its path, as the text of a JSON array.
+     * Without the flag, the column holds the first match: a string, a number (1 or 0 for a boolean), or the
+     * JSON text of any other value. Since 0.1.2
+     */
     BLITZDB_QUERY_ALL_MATCHES = 8,
 };
 
@@ -147,8 +159,10 @@ enum blitzdb_scorer {
  * hundred keys, with no lock held. */
 typedef int (*blitzdb_cancel_fn)(void *user);
 
-/** A query. Zero selects the default of every field. The struct tag stays that of 0.1.1, because the symbols
- * of C++ programs contain it. */
+/**
+ * A query. Zero selects the default of every field. The struct keeps its tag from version 0.1.1, because the
+ * mangled symbol names of C++ programs contain the tag.
+ */
 typedef struct blitzdb_question {
     size_t struct_size;            /**< sizeof(blitzdb_query) */
     const char *index;             /**< the name of the index */
@@ -187,9 +201,12 @@ typedef struct blitzdb_question {
      * are looked up. Since 0.1.2 */
     const blitzdb_bytes *keys;
     size_t key_count; /**< the number of `keys`; since 0.1.2 */
-    /** Unless this is NULL, the query runs only on the index that has this declaration, which must be the
-     * blitzdb_index_info::index of a running blitzdb_index_describe(). Set it if the query was prepared or
-     * permitted for that index, because its name can pass to another index meanwhile. Since 0.1.2 */
+    /**
+     * Unless this is NULL, the query runs only on the index that has this declaration. The pointer must be
+     * the blitzdb_index_info::index that blitzdb_index_describe() has passed to a callback that is still
+     * running. Set it if the query was prepared or authorized for that index, because another index can take
+     * over the name before the query runs. Since 0.1.2
+     */
     const blitzdb_index *declaration;
 } blitzdb_query;
 

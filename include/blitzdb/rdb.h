@@ -146,8 +146,9 @@ enum blitzdb_rdb_loss {
     BLITZDB_RDB_LOST_LATE_EXPIRIES = 2,  /**< expiries of fields were lowered to the year 10889 */
     BLITZDB_RDB_LOST_STREAM_COUNTERS =
         4, /**< the counts of entries added and read, and the highest deleted id */
-    BLITZDB_RDB_LOST_ACTIVE_TIMES = 8,   /**< the times when consumers were last active */
-    BLITZDB_RDB_LOST_UNOWNED_STATE = 16, /**< pending entries without a consumer were given to one */
+    BLITZDB_RDB_LOST_ACTIVE_TIMES = 8, /**< the times when consumers were last active */
+    /** pending entries that had no consumer were assigned to a consumer */
+    BLITZDB_RDB_LOST_UNOWNED_STATE = 16,
 };
 
 /** How a key was written. */
@@ -174,7 +175,8 @@ typedef int (*blitzdb_rdb_output_fn)(void *user, const void *data, size_t size);
  * @param[in] key the key and its value.
  * @param[in] version the newest version that the reader knows: 9 to 14, or ::BLITZDB_RDB_VALKEY_9.
  * @param[in] output,user receives the bytes. After a failure they may be incomplete.
- * @param[out] outcome_out the version that the key needs, and what `version` could not hold.
+ * @param[out] outcome_out receives the RDB version that the key needs, and the parts of the value that were
+ * lost because `version` cannot hold them.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_NOT_FOUND the collection is empty, and nothing was written.
  * @retval BLITZDB_CANCELED `output` has ended the call.

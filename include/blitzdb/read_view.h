@@ -31,9 +31,9 @@ typedef struct blitzdb_read_view blitzdb_read_view;
 /** Options of a read view, combined with `|`. */
 enum blitzdb_read_view_flags {
     /**
-     * The view is only scanned, once, as for a backup. It then saves nothing that the scan has passed, and
-     * the scan takes the saved versions first. It needs little memory while the scan keeps up with the
-     * writers.
+     * The view is read by a single scan and in no other way, as for a backup. Writers then save no old
+     * versions of keys that the scan has already passed, and the scan returns and frees the saved versions
+     * early. The view needs little memory as long as the scan keeps up with the writers.
      */
     BLITZDB_READ_VIEW_ONE_PASS = 1,
 };
@@ -141,7 +141,8 @@ typedef int (*blitzdb_read_view_fn)(void *user, const blitzdb_read_view_entry *e
  * @retval BLITZDB_MEMORY_LIMIT the view has exceeded its limit.
  * @retval BLITZDB_NO_MEMORY an allocation failed, in this call or when a writer saved a key.
  * @retval BLITZDB_CANCELED `fn` has ended the call, or the database has been emptied for a snapshot.
- * @retval BLITZDB_INVALID an argument is invalid, or the cursor of a one-pass view is not its latest.
+ * @retval BLITZDB_INVALID an argument is invalid, or the view is a one-pass view and `cursor` is not the one
+ * that the previous call returned.
  * @retval BLITZDB_FORKED the view belongs to the parent process.
  * @par Threads
  * any number of scans at a time, but only one thread at a time for a one-pass view.

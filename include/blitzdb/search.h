@@ -49,7 +49,8 @@ typedef struct blitzdb_search_options {
     size_t *error_offset_out; /**< receives the byte offset of an error in the text; may be NULL */
     /** the fields that are searched for words that name no field (INFIELDS) */
     const char *const *text_fields;
-    size_t text_field_count; /**< the number of text fields; default: all sorted text fields */
+    /** the number of text fields; default: all text fields without ::BLITZDB_FIELD_UNSORTED */
+    size_t text_field_count;
     const blitzdb_search_condition *conditions; /**< further conditions that a key must meet */
     size_t condition_count;                     /**< the number of conditions */
     /** a declaration to use instead of looking up the index; may be NULL */
@@ -73,10 +74,10 @@ typedef struct blitzdb_search {
 /**
  * @brief Parses a query text and runs it, as blitzdb_query_execute() runs a filter.
  *
- * The query names the index, and gives the columns, the order and the limits. If it has a filter, a key
- * has to pass both that filter and the text. A column whose field is the name that the text gives to a
- * distance, `score` in `*=>[KNN 3 @v $vector AS score]`, holds that distance. Without another order,
- * the best matches of the text's words come first.
+ * The query names the index, and gives the columns, the order and the limits. If it has a filter, a key has
+ * to pass both that filter and the text. The text can give a name to a distance, such as `score` in
+ * `*=>[KNN 3 @v $vector AS score]`. A column with that name as its field holds the distance. Unless the query
+ * has another order, the keys that match the text's words best come first.
  *
  * @param[in] db a handle of the index's keyspace. A section needs the option `whole`.
  * @param[in] query the query; borrowed for the call. Its `error` also receives the errors in the text.
@@ -150,8 +151,11 @@ BLITZDB_API void blitzdb_search_destroy(blitzdb_search *search);
 /** The first four bytes of a ::blitzdb_search_note. */
 #define BLITZDB_SEARCH_NOTE_MAGIC "FT.1"
 
-/** The start of the `note` of an index that FT.CREATE has declared. The index's own stop words follow it,
- * with a space after each. The server treats every index with such a note as one of FT.CREATE. */
+/**
+ * The header of the `note` of an index that FT.CREATE has declared. The index's own stop words follow this
+ * header, with a space after each. The server treats every index with such a note as if FT.CREATE had
+ * declared it.
+ */
 typedef struct blitzdb_search_note {
     char magic[4];                           /**< ::BLITZDB_SEARCH_NOTE_MAGIC */
     uint8_t has_stop_words;                  /**< 0 if the index has the default stop words */
@@ -161,7 +165,8 @@ typedef struct blitzdb_search_note {
 /**
  * @brief Returns the words that are left out of the queries on an index.
  *
- * An index of FT.CREATE has its own stop words or 33 English ones. Any other index has none.
+ * An index that FT.CREATE has declared has either its own stop words or the 33 default English ones. Any
+ * other index has none.
  *
  * @param[in] index a declaration; NULL has no stop words.
  * @param[out] size_out the size of the result, which does not end with a zero byte; may be NULL.

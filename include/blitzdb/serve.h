@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Serves a database that your program has open to Redis clients.
+ * @brief Lets Redis clients connect to a database that your program has opened.
  *
  * These functions are in a separate library, libblitzdb-serve. blitzdb.h does not include this header.
  *

@@ -24,8 +24,8 @@ enum blitzdb_sort_flags {
     BLITZDB_SORT_ALPHA = 2,      /**< weights are compared as bytes, not as numbers; the locale is not used */
     BLITZDB_SORT_NOSORT = 4,     /**< the collection's own order is kept, and `by` is ignored */
     /**
-     * With ::BLITZDB_SORT_NOSORT, a set is sorted by its bytes, because it has no order of its own. A
-     * `target` implies this flag.
+     * Makes the order repeatable with ::BLITZDB_SORT_NOSORT: the members of a set are then sorted by their
+     * bytes, because a set has no order of its own. A `target` implies this flag.
      */
     BLITZDB_SORT_REPEATABLE = 8,
 };
@@ -50,8 +50,10 @@ typedef struct blitzdb_sort_options {
     uint64_t offset;           /**< this many of the sorted elements are skipped */
     uint64_t limit;            /**< at most this many of the others are used; default: all */
     const blitzdb_key *target; /**< receives the results as a list; default: they are passed to `see` */
-    /** With ::BLITZDB_SORT_NOSORT, a set of at most this many members that are all integers is returned in
-     * ascending order, like an intset in Redis; default: no set is. */
+    /**
+     * With ::BLITZDB_SORT_NOSORT, a set of at most this many members that are all integers is returned in
+     * ascending order, like an intset in Redis. By default this applies to no set.
+     */
     uint64_t intset_length_max;
     blitzdb_sort_key_fn key_read; /**< receives each key that a pattern names, and `user`; may be NULL */
 } blitzdb_sort_options;

@@ -94,8 +94,8 @@ BLITZDB_API int blitzdb_stream_next_field(blitzdb_stream_entry *entry, blitzdb_e
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length. With DROP_PENDING or ONLY_ACKED, that cost applies for each group and every 256
- * entries, and the entries that are removed or skipped are read.
+ * logarithmic in the length. With DROP_PENDING or ONLY_ACKED, that cost is paid once per consumer group for
+ * every 256 entries, and the call also reads the entries that it removes or skips.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_trim(blitzdb *db, const void *key,
@@ -151,8 +151,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_describe(blitzdb *db
  * @param[in] db,key,key_size the handle and the key.
  * @param[in] info the new values; only `last_id`, `added` and `max_removed_id` are read.
  * @param[in] flags ::BLITZDB_STREAM_EXISTING and ::BLITZDB_STREAM_KEEP_COUNTERS. With KEEP_COUNTERS, an
- * `added` of UINT64_MAX and a `max_removed_id` of 0-0 keep their current values, and removed entries count as
- * entries for the check of `last_id`.
+ * `added` of UINT64_MAX and a `max_removed_id` of 0-0 keep their current values, and the call returns
+ * ::BLITZDB_CONDITION_FAILED if `last_id` is less than the stream's current `max_removed_id`.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_NOT_FOUND the key does not exist, and ::BLITZDB_STREAM_EXISTING is set.
  * @retval BLITZDB_CONDITION_FAILED an entry has a greater id than `last_id`.

@@ -165,8 +165,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_acknowledge(blitzdb 
  * @param[in] reader the group and the consumer, which is created if it is absent.
  * @param[in] count,ids the entries to claim. With NULL, up to ten times `limit` pending entries are searched,
  * from `start` on.
- * @param[in] delivery the options, with IDS_ONLY and the flags from FORCE to GIVEN_DELIVERIES; NULL selects
- * the defaults.
+ * @param[in] delivery the options, or NULL for the defaults. The flags may be FORCE, UNCOUNTED, GIVEN_TIME,
+ * GIVEN_DELIVERIES and IDS_ONLY (see ::blitzdb_stream_flags).
  * @param[in] see,user called for each entry after `outcome_out` is set; may be NULL.
  * @param[out] outcome_out receives a summary of the changes; may be NULL.
  * @retval BLITZDB_OK success, even if there was no result.
@@ -293,8 +293,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_remove_group(blitzdb
  * @brief Creates a consumer.
  *
  * @param[in] db,key,key_size,group,group_size the handle, the key and the name of its group.
- * @param[in] consumer supplies `name`, `seen_ms` and `active_ms`. If both times are 0, the consumer is seen
- * now and has never been active.
+ * @param[in] consumer supplies `name`, `seen_ms` and `active_ms`. If both times are 0, `seen_ms` becomes the
+ * current time and `active_ms` becomes -1 (never active).
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_NOT_FOUND the key or the group does not exist.
  * @retval BLITZDB_CONDITION_FAILED the consumer already exists.

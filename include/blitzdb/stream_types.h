@@ -71,8 +71,10 @@ enum blitzdb_stream_flags {
 typedef struct blitzdb_stream_options {
     size_t struct_size; /**< sizeof(blitzdb_stream_options) */
     uint32_t flags;     /**< ::blitzdb_stream_flags from EXISTING to ONLY_ACKED */
-    /** Trimming removes a multiple of this many entries, or all entries, which is cheaper than exact trimming
-     * (`~`). The default is 1. */
+    /**
+     * Trimming removes entries in whole steps of this many, or removes all entries. This is approximate
+     * trimming (`~` in Redis), which is cheaper than exact trimming. The default is 1, which is exact.
+     */
     uint32_t step;
     blitzdb_stream_id id;     /**< the id for GIVEN_ID or GIVEN_MS; by default it comes from the clock */
     blitzdb_stream_id min_id; /**< the smallest id that MIN_ID keeps */

@@ -101,7 +101,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_set_range(blitzdb_txn *
                                                                    size_t data_size);
 
 /**
- * @brief Adds a blitzdb_set_range() to a batch. A key that holds no string rolls the batch back.
+ * @brief Adds a blitzdb_set_range() to a batch. If the key holds another type, the batch is rolled back.
  *
  * @param[in] batch the batch.
  * @param[in] key,key_size the key: 0 to 512 MiB, copied; NULL only with 0.

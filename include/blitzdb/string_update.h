@@ -23,7 +23,7 @@ extern "C" {
 #endif
 
 /**
- * @brief Deletes a string if it has a certain value, or if it has any other (Redis DELEX).
+ * @brief Deletes a string if it equals a given value, or if it differs from that value (Redis DELEX).
  *
  * This is how the holder of a lock releases it without releasing the lock of somebody else.
  *
@@ -137,8 +137,8 @@ typedef int (*blitzdb_predicate_fn)(void *user, const blitzdb_view_entry *entry)
 /**
  * @brief Sets a string if a predicate accepts the present value (Redis SET with IFDEQ or IFDNE).
  *
- * @param[in] db any handle except that of a value or a batch, which could call the predicate only after this
- * call has returned.
+ * @param[in] db any handle except that of a value or a batch. A batch is refused because it could call the
+ * predicate only after this call has returned.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] value,value_size the value: 0 to 512 MiB, copied; NULL only with 0.
  * @param[in] options NULL, or an expiry as for blitzdb_set_with(). Its other members must be zero.
@@ -164,8 +164,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_when(blitzdb *db, const
 /**
  * @brief Deletes a string if a predicate accepts its value (Redis DELEX with IFDEQ or IFDNE).
  *
- * @param[in] db any handle except that of a value or a batch, which could call the predicate only after this
- * call has returned.
+ * @param[in] db any handle except that of a value or a batch. A batch is refused because it could call the
+ * predicate only after this call has returned.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] predicate called once if the key holds a string.
  * @param[in] user the argument of `predicate`.

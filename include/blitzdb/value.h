@@ -4,8 +4,9 @@
  *
  * A ::blitzdb_value is a collection without a key. blitzdb_value_freeze() makes a *read view* of a key in
  * constant time: the value shares its pages with the key, and a shared page is copied on write. A value can
- * therefore be read or built for any length of time without blocking other threads. Its memory counts against
- * the memory limit, and adding to it fails once there might be no room to store it.
+ * therefore be read or built for any length of time without blocking other threads. The memory of a value
+ * counts against the memory limit. Adding elements fails once the limit might leave no room to store the
+ * value under a key.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
  * its handle (see durability.h), and status.h describes the state after a failed write.
@@ -154,8 +155,9 @@ typedef blitzdb_status (*blitzdb_derive_fn)(void *user, size_t count, blitzdb *c
  * @brief Computes a collection from other collections and stores it under a key, atomically.
  *
  * Large sources are read through read views, and the result is computed and logged without a lock. If a
- * source has changed in the meantime, `derive` is called a second time with the keys locked. In a transaction
- * it is called once, under the transaction's locks, and sees the staged changes.
+ * source has changed in the meantime, `derive` is called again with the keys locked. The callback of
+ * large_change.h can first ask for up to two more attempts without locks. In a transaction `derive` is called
+ * once, under the transaction's locks, and sees the staged changes.
  *
  * @param[in] db any handle of the database.
  * @param[in] count,sources the keys that are read; at least one.

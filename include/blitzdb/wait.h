@@ -2,9 +2,9 @@
  * @file
  * @brief Blocking pops and stream reads: wait for elements with a timeout, and cancel the wait.
  *
- * A waiting thread sleeps and holds no lock. It wakes when a write gives one of its keys something to take.
- * Calls that wait for the same key are served in the order of their arrival. A new call that finds an element
- * takes it at once, even if a waiting call has just been woken for it.
+ * A waiting thread sleeps and holds no lock. It wakes when a write adds an element or entry that it can take
+ * from one of its keys. Calls that wait for the same key are served in the order of their arrival. A new call
+ * that finds an element takes it at once, even if a waiting call has just been woken for it.
  *
  * Through the handle of a section or a transaction a call never waits. It returns ::BLITZDB_TIMED_OUT at once
  * if there is nothing to take, as a blocking command does inside MULTI.
@@ -13,8 +13,8 @@
  * no call may begin once blitzdb_close() has begun. So to stop threads that call in a loop, cancel their
  * token, join them, and then close.
  *
- * Callbacks must be short and must not call the database: a lock may be held, and the next waiter of the key
- * is woken after them.
+ * Callbacks must be short and must not call the database, because a lock may be held, and because the next
+ * call that waits for the key is woken only after they return.
  */
 #ifndef BLITZDB_WAIT_H
 #define BLITZDB_WAIT_H
@@ -81,7 +81,7 @@ typedef struct blitzdb_pop_outcome {
  * @retval BLITZDB_TIMED_OUT there was no element in time.
  * @retval BLITZDB_CANCELED the token was canceled before or during the call; nothing was taken.
  * @retval BLITZDB_CLOSED the database was closed; do not use its handles again.
- * @retval BLITZDB_WRONG_TYPE a key before the first list holds another type.
+ * @retval BLITZDB_WRONG_TYPE a key that precedes the first non-empty list in `keys` holds another type.
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is NULL or out of range; fix the call.
  * @retval BLITZDB_NO_MEMORY, BLITZDB_NO_SPACE, BLITZDB_IO, BLITZDB_LOG_FAILED as for every write.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
@@ -115,7 +115,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_pop_any(blitzdb *db, s
  * @retval BLITZDB_TIMED_OUT there was no member in time.
  * @retval BLITZDB_CANCELED the token was canceled before or during the call; nothing was taken.
  * @retval BLITZDB_CLOSED the database was closed; do not use its handles again.
- * @retval BLITZDB_WRONG_TYPE a key before the first sorted set holds another type.
+ * @retval BLITZDB_WRONG_TYPE a key that precedes the first non-empty sorted set in `keys` holds another type.
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is NULL or out of range; fix the call.
  * @retval BLITZDB_NO_MEMORY, BLITZDB_NO_SPACE, BLITZDB_IO, BLITZDB_LOG_FAILED as for every write.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
