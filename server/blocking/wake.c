@@ -125,18 +125,21 @@ static void run_if_permitted(struct bzs_call *call) {
 }
 
 /**
- * Returns the key from which a claimed client takes. One transaction may have filled several of its keys, and
- * the command prefers those that it names before the key of the ready queue.
+ * Returns the queue of the key that a claimed client prefers. One transaction may have filled several of its
+ * keys, and the command prefers those that it names before the key of the ready queue. A stream reader has no
+ * preference, because it reads all of its keys.
  */
-static struct bzs_slice preferred_key(const struct bzs_background *background,
-                                      const struct bzs_key_queue *ready) {
+static struct bzs_key_queue *preferred_queue(const struct bzs_background *background,
+                                             struct bzs_key_queue *ready) {
     const struct bzs_key_queue_entry *entry = background->client.entries;
     uint32_t type;
+    if (background->type == BLITZDB_TYPE_STREAM)
+        return ready;
     while (entry->queue != ready &&
            (blitzdb_type_of(background->db, entry->queue->key, entry->queue->size, &type) != BLITZDB_OK ||
             type != background->type))
         entry++;
-    return (struct bzs_slice){entry->queue->key, entry->queue->size};
+    return entry->queue;
 }
 
 /**
@@ -148,7 +151,7 @@ static void serve(struct bzs_blocked_clients *clients, const struct bzs_key_queu
     const struct bzs_queued *queued = background->queued;
     assert(background->session->blocked == BZS_BEING_SERVED);
     assert(background->reply.size == 0);
-    background->ready_key = preferred_key(background, queue);
+    background->ready_key = (struct bzs_slice){queue->key, queue->size};
     bzs_proxy_session_run(background, run_if_permitted);
     if (background->reply.size == 0 && !background->reply.failed) {
         atomic_store(&background->session->blocked, BZS_BLOCKED);
@@ -162,14 +165,24 @@ static void serve(struct bzs_blocked_clients *clients, const struct bzs_key_queu
     bzs_background_complete(background);
 }
 
+/**
+ * Serves clients until no queue is ready. If a client prefers another key, that key's queue is served first,
+ * so that the client cannot overtake those that have waited there for longer. Each such step leads to the
+ * same client or to an older one, so the steps cannot form a cycle.
+ */
 static void serve_ready(struct bzs_blocked_clients *clients, const struct bzs_background *new_client) {
     while (!bzs_link_is_alone(&clients->ready)) {
         struct bzs_key_queue *queue = BZS_LINK_OWNER(clients->ready.next, struct bzs_key_queue, ready);
         struct bzs_background *background = claim_next(queue, new_client);
-        if (background != NULL)
-            serve(clients, queue, background);
-        else
+        struct bzs_key_queue *preferred = background != NULL ? preferred_queue(background, queue) : NULL;
+        if (background == NULL) {
             bzs_link_remove(&queue->ready);
+        } else if (preferred == queue) {
+            serve(clients, queue, background);
+        } else {
+            atomic_store(&background->session->blocked, BZS_BLOCKED);
+            bzs_blocked_clients_mark_urgent(clients, preferred);
+        }
     }
 }
 

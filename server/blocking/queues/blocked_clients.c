@@ -84,6 +84,12 @@ void bzs_blocked_clients_mark_ready(struct bzs_blocked_clients *clients, struct 
         bzs_link_append(&clients->ready, &queue->ready);
 }
 
+void bzs_blocked_clients_mark_urgent(struct bzs_blocked_clients *clients, struct bzs_key_queue *queue) {
+    queue->examined = &queue->entries;
+    bzs_link_remove(&queue->ready);
+    bzs_link_append(clients->ready.next, &queue->ready);
+}
+
 bool bzs_blocked_clients_add(struct bzs_blocked_clients *clients, struct bzs_blocked_client *client,
                              unsigned keyspace, const struct bzs_slice *keys, size_t count) {
     assert(client->entry_count == 0);

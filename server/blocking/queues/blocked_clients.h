@@ -104,6 +104,9 @@ bool bzs_blocked_clients_withdraw(struct bzs_blocked_clients *clients, struct bz
 /** Appends a queue to the ready queues, unless it is ready already. */
 void bzs_blocked_clients_mark_ready(struct bzs_blocked_clients *clients, struct bzs_key_queue *queue);
 
+/** Marks a queue as ready, and puts it before all other ready queues. */
+void bzs_blocked_clients_mark_urgent(struct bzs_blocked_clients *clients, struct bzs_key_queue *queue);
+
 /** Marks the queues of this key name as ready, in every keyspace. */
 void bzs_blocked_clients_signal(struct bzs_blocked_clients *clients, struct bzs_slice key);
 
