@@ -14,6 +14,7 @@
 #include "session/shared/sentinel.h"
 #include "session/suspend.h"
 #include "session/users_wait.h"
+#include "sharding/cluster.h"
 #include "sharding/router.h"
 
 enum {
@@ -425,6 +426,9 @@ static bool begins_forwarding(struct bzs_call *call, enum need need) {
     if (!bzs_forwarding_applies_to(call->session) || place_of(call, need) < BZS_PLACE_LEADER)
         return false;
     bzs_raft_status_view(call->server->raft_status, &view);
+    /* A CONFIG SET that also changes this member's own settings must work while there is no leader. */
+    if (view.leader_id == 0 && call->argc > 4 && place_of(call, need) == BZS_PLACE_BOTH)
+        return false;
     if (view.leader_id != view.id && bzs_replication_leader(&view, leader) && !call->server->stopping &&
         may_vouch(call->session->worker))
         return awaits_users(call, LEADER) || bzs_forwarding_open(call, &view);
@@ -460,13 +464,17 @@ static bool awaits_drain(struct bzs_call *call) {
     return true;
 }
 
-/** Returns true if the call names a shard channel that belongs to another shard, as far as this member knows.
+/**
+ * Returns true if the call names a shard channel that is not known to belong to this member's group.
+ * `is_routed` says that the router has already checked the call against the slot map.
  */
-static bool names_foreign_channel(const struct bzs_call *call) {
+static bool may_name_foreign_channel(const struct bzs_call *call, bool is_routed) {
     const struct bzs_key_spec *channels = &call->command->keys[0];
     if ((channels->flags & BZS_NOT_KEY) == 0)
         return false;
-    for (size_t i = 1; i < call->argc && (i == 1 || channels->last < 0); i++)
+    if (call->server->cluster != NULL && !bzs_cluster_knows_slots(call->server->cluster, false))
+        return true;
+    for (size_t i = 1; !is_routed && i < call->argc && (i == 1 || channels->last < 0); i++)
         if (bzs_router_is_foreign_key(call->server->cluster, call->argv[i]))
             return true;
     return false;
@@ -488,8 +496,8 @@ bool bzs_routing_admit(struct bzs_call *call) {
         return false;
     if ((leads || follows) && !passes_router(call))
         return false;
-    /* Without a fresh role, the slot map is too old for a redirection. */
-    if (!leads && !follows && names_foreign_channel(call)) {
+    /* After a restart or without a fresh role, the slot map is too old for a redirection. */
+    if (may_name_foreign_channel(call, leads || follows)) {
         await_leader(call);
         return false;
     }

@@ -482,6 +482,16 @@ def failovers(options):
         until(lambda: group.followers()[0].info()["group_forwarded_clients"] == "0", "none is left on the follower")
 
 
+def settings_change_without_a_leader(options):
+    with Group(options.server, *FORWARD, size=2) as group:
+        leader, follower = group.settle(), group.followers()[0]
+        leader.kill()
+        follower.restart()
+        same(follower.ask("CONFIG", "SET", "timeout", 900, "notify-keyspace-events", "K"), OK)
+        same(follower.ask("CONFIG", "GET", "timeout")[1], b"900")
+        leader.start()
+
+
 def a_former_leader_closes_its_writers(options):
     with Group(options.server) as group:
         leader, heir = group.leader(), group.followers()[0]
@@ -686,7 +696,7 @@ def main():
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
     cases = [commands, failovers, a_former_leader_closes_its_writers, scans_survive_a_change_of_leader, invalid_links]
-    cases += [tls] * options.tls + [an_old_leader_redirects] * bool(options.old)
+    cases += [settings_change_without_a_leader] + [tls] * options.tls + [an_old_leader_redirects] * bool(options.old)
     chosen = [case for case in cases if not options.cases or case.__name__ in options.cases]
     with concurrent.futures.ThreadPoolExecutor(3) as pool:  # The cases mostly wait for elections.
         for case, outcome in [(case, pool.submit(case, options)) for case in chosen]:

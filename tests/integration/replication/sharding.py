@@ -469,12 +469,17 @@ def channels_without_leader(server):
     with Group(*server, size=2, election_ms=500) as first, Group(*server, size=1, election_ms=500) as second:
         until(lambda: meet(first.leader(), second.leader()) == b"OK", "the groups meet")
         until(lambda: move(first.leader(), UPPER, second.leader()) == "", "the slots move")
-        member, follower = first.leader(), first.followers()[0]
+        follower = first.followers()[0]
+        follower.restart()
+        expect(isinstance(follower.ask("SSUBSCRIBE", "a"), Failure), "a restarted member refuses another group's channel")
+        member, follower = first.settle(), first.followers()[0]
         follower.kill()
         until(lambda: member.state() != "leader", "it steps down")
         for words in (("SSUBSCRIBE", "a"), ("SSUBSCRIBE", "b", "a"), ("SPUBLISH", "a", "lost")):
             refused(member.ask(*words), "CLUSTERDOWN")
         same(member.ask("SSUBSCRIBE", "b"), [b"ssubscribe", b"b", 1])
+        member.restart()  # It cannot read its slot map without a quorum.
+        refused(member.ask("SSUBSCRIBE", "a"), "CLUSTERDOWN")
         follower.start()
 
 
