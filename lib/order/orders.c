@@ -2,7 +2,10 @@
 
 #include "store/flush.h"
 
-/** Marks a tree as unsorted, so that its scan starts from the beginning. */
+/**
+ * Marks a keyspace's tree as unsorted, which means that it may be missing keys. The scan of the hash tables
+ * that adds those keys starts again from the beginning.
+ */
 static void restart_sorting(struct bzd_orders *orders, unsigned keyspace) {
     orders->unsorted_count += !orders->is_unsorted[keyspace];
     orders->is_unsorted[keyspace] = true;

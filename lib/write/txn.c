@@ -352,7 +352,8 @@ __attribute__((cold)) blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn
         txn->last_patched = NULL;
         txn->records.size = saved->records_size;
         txn->record_count = saved->record_count;
-    } else if (txn_key->present && txn_key->staged == 0) { /* The key has not changed since the savepoint. */
+    } else if (txn_key->present && txn_key->staged == 0) {
+        /* No entry was staged since the savepoint, so the saved one is current. It may have been patched. */
         txn_key->staged = saved->txn_key.staged;
     } else {
         bzd_shard_drop_entry(txn_key->shard, saved->txn_key.staged);

@@ -18,7 +18,10 @@ static bool is_throttled(const struct bzs_session *session) {
            !bzs_login_limit_allows(&session->worker->server->login_limit, key, session->worker->tick_ms);
 }
 
-/** Returns true if a login from a throttled address may succeed at once. Any other login counts as a guess.
+/**
+ * Returns true if a login from a throttled address may succeed at once. The password must be confirmed
+ * without a slow hash, and the address must not have made too many recent guesses. A password that cannot be
+ * confirmed in this way is recorded as a guess.
  */
 static bool takes_fast_path(struct bzs_call *call, const struct bzs_user *user, struct bzs_slice name,
                             struct bzs_slice password) {
