@@ -3,7 +3,7 @@ target_sources(
     blitzdb_internal
     PRIVATE format.c
             node.c
-            walk.c
+            traversal.c
             number_text.c
             escape.c
             duplicates.c

@@ -3,7 +3,7 @@
 #include "json/arguments.h"
 #include "json/path_match.h"
 #include "json/text.h"
-#include "json/walk.h"
+#include "json/traversal.h"
 
 /** A call of blitzdb_json_read(). Its functions return CANCELED when the callback has asked to stop. */
 struct read {

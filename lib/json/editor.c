@@ -1,6 +1,6 @@
 #include "json/editor.h"
 
-#include "json/walk.h"
+#include "json/traversal.h"
 
 void bzd_json_editor_begin(struct bzd_json_editor *editor, struct bzd_editing *editing,
                            const blitzdb_env *env) {

@@ -1,7 +1,7 @@
 #include "json/unchanged.h"
 
 #include "pages/shared_runs.h"
-#include "json/walk.h"
+#include "json/traversal.h"
 
 enum {
     CHILDREN_MAX = 64, /* A search for a run looks at this many children of each container. */

@@ -9,7 +9,7 @@
 #include "db_fixture.h"
 #include "rng.h"
 #include "json/node.h"
-#include "json/walk.h"
+#include "json/traversal.h"
 
 TestSuite(json_model, .init = fixture_open, .fini = fixture_close, .timeout = 300);
 

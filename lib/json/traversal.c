@@ -1,4 +1,4 @@
-#include "json/walk.h"
+#include "json/traversal.h"
 
 struct walk {
     bzd_json_visit_fn visit;

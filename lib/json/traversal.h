@@ -2,8 +2,8 @@
  * @file
  * @brief Visits all values of a JSON document, or of a part of it.
  */
-#ifndef BZD_JSON_WALK_H
-#define BZD_JSON_WALK_H
+#ifndef BZD_JSON_TRAVERSAL_H
+#define BZD_JSON_TRAVERSAL_H
 
 #include "json/node.h"
 
