@@ -118,12 +118,17 @@ static void pass(struct walk *walk, struct bzd_slice item) {
 static uint64_t walk_page(struct walk *walk, const struct bzd_tree *tree, uint32_t hash) {
     const struct bzd_value *value = &walk->reading.value;
     struct bzd_place place;
+    uint8_t scratch[BZD_FOLLOW_SCRATCH];
     bzd_place_at_hash(&place, tree, hash);
     const bool takes_all = hash == 0 || bzd_place_page_begins_at(&place, hash);
     do {
         struct bzd_slice item = bzd_place_item(&place);
-        if (takes_all || tree->shape->key(place.heap, item) >= hash)
-            pass(walk, tree == value->trees ? item : value->type->follow(value->trees, item));
+        if (!takes_all && tree->shape->key(place.heap, item) < hash)
+            continue;
+        if (tree != value->trees)
+            item = value->type->follow(value->trees, item, scratch);
+        if (item.data != NULL)
+            pass(walk, item);
     } while (place.index + 1 < place.page->head.count && bzd_place_step(&place, false));
     return bzd_place_next_hash(&place);
 }

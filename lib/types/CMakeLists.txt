@@ -8,6 +8,7 @@ target_sources(
             type_hash.c
             type_list.c
             type_set.c
+            name_index.c
             type_sorted_set.c
             type_stream.c
             compressed.c

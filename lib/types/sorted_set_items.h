@@ -1,28 +1,17 @@
 /**
  * @file
- * @brief The items in the two trees of a sorted set. Only type_sorted_set.c includes this file.
+ * @brief The items in the ordered tree of a sorted set, for type_sorted_set.c and name_index.c.
  *
- * A sorted set keeps its members in an ordered tree. Once it has had more than 128, it also has a hashed
- * *name index*, whose items give the score of a member, and so lead to it in the ordered tree.
- *
- *     member   | 1 byte: a flag and the score's size | score: big-endian, without trailing zeros | name |
- *     index    | 4 bytes: hash of the name | score, likewise |
- *              | 4 bytes: hash of the name | score and zeros: 9 bytes | name |
- *
- * An index item includes the name if another member has, or had, the same score. So each item identifies
- * exactly one member, which a scan in the order of the hashes relies on. A short name stays in its item when
- * the score changes, so that the item keeps its size, and the next tie need not rewrite it.
- * bzd_sorted_set_begin_change() never shortens an item, so it keeps any name, and may leave zeros at the end
- * of the score.
+ *     | 1 byte: a flag and the score's size | score: big-endian, without trailing zeros | name |
  */
 #ifndef BZD_SORTED_SET_ITEMS_H
 #define BZD_SORTED_SET_ITEMS_H
 
 #include "types/type.h"
 
-enum { HASH_SIZE = 4, NAME_AT = HASH_SIZE + 9 };
-/* This flag in the first byte of a member says that its index item includes the name. If the flag is clear,
- * the index item may or may not include the name. */
+enum { MEMBERS, NAME_INDEX }; /* the indexes of the two trees */
+/* This flag in the first byte of a member says that its separator (name_index.h) is its whole name. If the
+ * flag is clear, the separator may have any length. */
 enum { NAME_IS_INDEXED = 0x10 };
 
 struct member {
@@ -76,28 +65,14 @@ static inline struct bzd_item item_of(struct member member, uint8_t front[1 + 8]
     return (struct bzd_item){.parts = {{front, 1u + front[0]}, member.name}};
 }
 
-/** Decodes an index item. The name is empty if the item has none. */
-static inline struct member member_of_index_item(struct bzd_slice item) {
-    const uint8_t *at = item.data;
-    if (item.size < NAME_AT)
-        return (struct member){.bits =
-                                   load_score(at + HASH_SIZE, item.size - HASH_SIZE, item.size - HASH_SIZE)};
-    return (struct member){load_score(at + HASH_SIZE, 8, 8), {at + NAME_AT, item.size - NAME_AT}};
+/** Most names differ in their last byte, which is also the last byte of a member's item. */
+static inline uint8_t last_byte_of(struct bzd_slice name) {
+    return name.size > 0 ? ((const uint8_t *)name.data)[name.size - 1] : 0;
 }
 
-static inline struct bzd_item index_item_of(struct member member, uint32_t hash, bool is_tied,
-                                            uint8_t front[NAME_AT]) {
-    front[NAME_AT - 1] = 0;
-    size_t size = HASH_SIZE + put_score(bzd_put_u32(front, hash), member.bits);
-    struct bzd_item item = {.parts = {{front, is_tied ? NAME_AT : size}}, .hash = hash};
-    if (is_tied)
-        item.parts[1] = member.name;
-    return item;
-}
-
-/** Returns true if the index item at a place includes the name. */
-static inline bool includes_name(const struct bzd_place *place) {
-    return bzd_page_sizes(place->page)[place->index] >= NAME_AT;
+static inline bool has_name(const struct bzd_place *place, struct bzd_slice name) {
+    const struct bzd_slice own = member_of(bzd_place_item(place)).name;
+    return last_byte_of(own) == last_byte_of(name) && bzd_slice_equal(own, name);
 }
 
 #endif

@@ -29,7 +29,8 @@ struct bzd_score_change {
  */
 blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb_element *element,
                                            struct bzd_found *found, struct bzd_score_change *change_out);
-/** Completes a change from bzd_sorted_set_begin_change(), or undoes it if `is_undone`. It cannot fail. */
+/** Completes a change from bzd_sorted_set_begin_change(), or undoes it if `is_undone`. It cannot fail. All
+ * later changes to the set must be undone first. */
 void bzd_sorted_set_end_change(struct bzd_tree *trees, const struct bzd_score_change *change, bool is_undone);
 
 /**

@@ -9,6 +9,7 @@
 #include "write/core.h" /* before the fixture, whose `db` its parameters would shadow */
 
 #include "collection_fixture.h"
+#include "exact_index.h"
 
 static unsigned blocks, refused_block;
 static bool refuses_later_blocks;
@@ -40,23 +41,6 @@ static bool are_equal(const blitzdb_element *left, const blitzdb_element *right)
                            bzd_slice_of(right->value, right->value_size));
 }
 
-/** Checks that each item of the name index leads to its own member. */
-static void expect_exact_index(const struct bzd_value *value) {
-    const struct bzd_tree *index = &value->trees[1];
-    struct bzd_place place;
-    if (index->root == 0)
-        return;
-    cr_assert_eq(bzd_tree_count(index->home.heap, index->root), bzd_value_count(value));
-    bzd_place_at_rank(&place, index, 0);
-    do {
-        struct bzd_decoded member;
-        value->type->decode(value->type->follow(value->trees, bzd_place_item(&place)), &member);
-        if (bzd_heap_hash(place.heap, bzd_element_name(&member.element)) !=
-            bzd_load_u32(bzd_place_item(&place).data))
-            cr_assert_fail("an index item leads to another member");
-    } while (bzd_place_step(&place, false));
-}
-
 /** The order is compared wherever it does not depend on the hashes. */
 static void expect_same_values(struct bzd_value value, struct bzd_value model) {
     const bool has_order = !model.trees->shape->is_hashed || bzd_tree_is_compact(model.trees) ||
@@ -79,7 +63,7 @@ static void expect_same_values(struct bzd_value value, struct bzd_value model) {
     }
 }
 
-static void expect_same(const char *key, const char *model_key) {
+static inline void expect_same(const char *key, const char *model_key) {
     expect_same_values(value_of(key), value_of(model_key));
 }
 

@@ -5,6 +5,7 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
+#include "../collections/exact_index.h"
 #include "mem_env.h"
 #include "rng.h"
 #include "store/store.h"
@@ -101,7 +102,7 @@ static void compare(const struct pair *pair) {
     const struct bzd_value *value = &pair->value;
     cr_assert(bzd_tree_is_valid(&value->trees[0]) && bzd_tree_is_valid(&value->trees[1]));
     cr_assert_eq(bzd_value_count(value), pair->count);
-    cr_assert(value->trees[1].root == 0 || bzd_tree_count(&store.heap, value->trees[1].root) == pair->count);
+    expect_exact_index(value);
     const bool has_order = !value->trees->shape->is_hashed || bzd_tree_is_compact(value->trees);
     size_t wrong = 0;
     for (size_t i = 0; i < pair->count; i++) {

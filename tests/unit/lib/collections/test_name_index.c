@@ -1,0 +1,175 @@
+/* The name index of a sorted set leads to every member exactly once, and stays small if long names share a
+ * score. */
+#include "rng.h"
+#include "tree_fixture.h"
+#include "types/type_sorted_set.h"
+
+TestSuite(name_index, .init = fixture_open, .fini = fixture_close, .timeout = 300);
+
+enum { NAMES = 400, TEXT_MAX = 2200, COLLIDING = 8, ROUNDS = 150, CALL_MAX = 150, ABSENT = -1 };
+
+static struct rng rng = {1};
+static char texts[NAMES][TEXT_MAX];
+static blitzdb_element model[NAMES];
+
+/** Writes a name that consists of `before` equal bytes, a number, and `after` more bytes. */
+static blitzdb_element make_name(char *text, size_t before, unsigned number, size_t after) {
+    memset(text, 'p', before);
+    const size_t size = before + (size_t)sprintf(text + before, "%u", number);
+    memset(text + size, 's', after);
+    return (blitzdb_element){.data = text, .size = size + after};
+}
+
+static int compare_numbers(const void *left, const void *right) {
+    return (*(const uint64_t *)left > *(const uint64_t *)right) -
+           (*(const uint64_t *)left < *(const uint64_t *)right);
+}
+
+/** Makes the first names pairs with equal hashes. About 40 such pairs are to be expected among the
+ * candidates. */
+static void invent_collisions(void) {
+    enum { CANDIDATES = 600000, BEFORE = 14, AFTER = 240 };
+    static uint64_t hashes[CANDIDATES];
+    for (unsigned i = 0; i < CANDIDATES; i++) {
+        const blitzdb_element name = make_name(texts[0], BEFORE, i, AFTER);
+        hashes[i] = (uint64_t)bzd_heap_hash(&db->core->store.heap, bzd_element_name(&name)) << 32 | i;
+    }
+    qsort(hashes, CANDIDATES, sizeof *hashes, compare_numbers);
+    size_t count = 0;
+    for (size_t i = 1; i < CANDIDATES && count < COLLIDING; i++)
+        for (size_t k = 0; k < 2 && hashes[i] >> 32 == hashes[i - 1] >> 32; k++, count++)
+            model[count] = make_name(texts[count], BEFORE, (uint32_t)hashes[i - k], AFTER);
+    cr_assert_eq(count, COLLIDING);
+}
+
+/** The sizes lie around those of a chunk, a short name, a blob and the longest sample. Some names are
+ * prefixes of others. */
+static void invent_names(void) {
+    static const size_t before[] = {0, 14, 15, 31, 38, 47, 63, 240, 500, 2031, 2100},
+                        after[] = {0, 8, 9, 225, 300};
+    invent_collisions();
+    for (unsigned i = COLLIDING; i < NAMES; i++) {
+        model[i] = make_name(texts[i], i % 8 == 0 ? NAMES : before[i % 11], i, after[i % 5]);
+        if (i % 8 == 0)
+            model[i].size = i - COLLIDING;
+    }
+}
+
+static size_t index_of(const blitzdb_element *element) {
+    size_t i = 0;
+    while (i < NAMES && !bzd_slice_equal(bzd_element_name(element), bzd_element_name(&model[i])))
+        i++;
+    if (i == NAMES || element->score != model[i].score)
+        cr_assert_fail("the set has a member that the model lacks");
+    return i;
+}
+
+static int count_visit(void *user, const blitzdb_element *element) {
+    ((unsigned *)user)[index_of(element)]++;
+    return 0;
+}
+
+static int remove_from_model(void *user, const blitzdb_element *element) {
+    (void)user;
+    model[index_of(element)].score = ABSENT;
+    return 0;
+}
+
+static void expect_model(void) {
+    const struct bzd_value value = value_of("k");
+    unsigned visits[NAMES] = {0}, wrong = 0;
+    uint64_t cursor = 0;
+    expect_exact_index(&value);
+    do
+        OK(blitzdb_collection_walk(db, T("k"), SORTED, &cursor, NAMES / 2, count_visit, visits));
+    while (cursor != 0);
+    for (size_t i = 0; i < NAMES; i++) {
+        struct bzd_found found;
+        const blitzdb_element *member =
+            bzd_sorted_set_look_up(value.trees, bzd_element_name(&model[i]), &found);
+        wrong += (member != NULL ? member->score : ABSENT) != model[i].score || visits[i] != (member != NULL);
+    }
+    cr_assert_eq(wrong, 0);
+}
+
+/** Adds or removes members with consecutive indexes. Each block of a small call is refused in turn. */
+static void change(size_t first, size_t count, unsigned score_count, bool removes) {
+    blitzdb_element elements[CALL_MAX];
+    for (size_t i = 0; i < count; i++) {
+        elements[i] = model[first + i];
+        elements[i].score = removes ? ABSENT : (double)rng_below(&rng, score_count);
+    }
+    refuses_later_blocks = true;
+    for (refused_block = 1;; refused_block += 1 + refused_block / 8 * refused_block) {
+        blocks = 0;
+        const blitzdb_status status =
+            removes ? blitzdb_collection_remove(db, T("k"), SORTED, count, elements, NULL)
+                    : blitzdb_collection_add(db, T("k"), SORTED, count, elements, 0, NULL);
+        if (status == BLITZDB_OK)
+            break;
+        cr_assert_eq(status, BLITZDB_NO_MEMORY);
+        if (length(db, "k") > 0)
+            expect_model();
+    }
+    refused_block = 0;
+    memcpy(model + first, elements, count * sizeof *elements);
+}
+
+static void take_random_step(unsigned score_count) {
+    const size_t count = 1 + rng_below(&rng, rng_below(&rng, 8) == 0 ? CALL_MAX : COLLIDING);
+    const uint64_t kind = length(db, "k") > CALL_MAX ? rng_below(&rng, 8) : 2;
+    const blitzdb_range range = {sizeof range, .offset = rng_below(&rng, 3) * 50, .limit = count};
+    if (kind == 0)
+        OK(blitzdb_collection_take(db, T("k"), SORTED, &range, remove_from_model, NULL, NULL));
+    else
+        change(rng_below(&rng, rng_below(&rng, 3) == 0 ? COLLIDING : NAMES - count), count, score_count,
+               kind == 1);
+}
+
+/* The first call either loads the index in bulk, or is too small for an index. */
+Test(name_index, agrees_with_an_array_despite_ties_collisions_and_refused_blocks) {
+    static const unsigned score_counts[] = {1, 3, 20, 200};
+    invent_names();
+    for (unsigned run = 0; run < 4; run++) {
+        for (size_t i = 0; i < NAMES; i++)
+            model[i].score = ABSENT;
+        change(0, run % 2 == 0 ? CALL_MAX : 1, score_counts[run], false);
+        for (unsigned round = 0; round < ROUNDS; round++) {
+            take_random_step(score_counts[run]);
+            expect_model();
+        }
+        cr_assert_neq(value_of("k").trees[1].root, 0);
+        OK(del_text(db, "k"));
+    }
+}
+
+/* The names differ at their beginning, in their middle or at their end. */
+Test(name_index, does_not_copy_long_names_with_equal_scores) {
+    for (unsigned run = 0; run < 2 * 3; run++) {
+        const size_t before = (size_t)run / 2 * 200, step = run % 2 == 0 ? 1 : NAMES;
+        for (unsigned i = 0; i < NAMES; i++)
+            model[i] = make_name(texts[i], before, i, 400 - before);
+        for (size_t i = 0; i < NAMES; i += step)
+            OK(blitzdb_collection_add(db, T("k"), SORTED, step, model + i, 0, NULL));
+
+        expect_model();
+        cr_assert_lt(bzd_tree_bytes(&db->core->store.heap, value_of("k").trees[1].root), NAMES * 50);
+        OK(del_text(db, "k"));
+    }
+}
+
+Test(name_index, is_freed_with_the_last_member) {
+    for (unsigned i = 0; i < NAMES; i++)
+        model[i] = make_name(texts[i], 100, i, 0);
+    OK(blitzdb_collection_add(db, T("k"), SORTED, NAMES, model, 0, NULL));
+    struct bzd_value value = value_of("k");
+    bzd_value_retain(&value);
+
+    for (size_t i = 0; i < NAMES; i++) {
+        struct bzd_found found;
+        value.type->find(value.trees, bzd_element_name(&model[i]), &found);
+        OK(value.type->apply(value.trees, &(struct bzd_edit){.kind = BZD_EDIT_REMOVE}, &found));
+    }
+
+    cr_assert_eq(bzd_value_bytes(&value), 0);
+}
