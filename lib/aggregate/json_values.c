@@ -13,6 +13,8 @@ static bool keep_value(struct bzd_json_values *values, blitzdb_datum *item) {
 
 /** Appends a JSON value to the list. Returns false if the query has failed. */
 static bool add_value(struct bzd_json_values *values, const struct bzd_json_node *node) {
+    if (values->wants_numbers && !bzd_json_is_number(node))
+        return bzd_execution_step(values->execution, 1);
     if (values->count == values->capacity) {
         blitzdb_datum *grown = bzd_scratch_alloc(values->scratch, (2 * values->count + 4) * sizeof *grown);
         if (grown == NULL)
@@ -50,6 +52,7 @@ blitzdb_datum bzd_json_values_read(struct bzd_json_values *values, const struct 
     if (!bzd_json_column_charge(values->execution, field, values->execution->emitted))
         return blitzdb_datum_none();
     bzd_json_document_init(&document, field->heap, values->execution->emitted);
+    values->wants_numbers = field->is.kind == BLITZDB_FIELD_NUMBER;
     values->items = NULL;
     values->count = values->capacity = 0;
     const blitzdb_status status =

@@ -17,6 +17,7 @@ struct bzd_json_values {
     struct bzd_buffer text;
     blitzdb_datum *items;
     size_t count, capacity;
+    bool wants_numbers; /**< The field is numeric, so other values are skipped, as in the index. */
 };
 
 /** Reads the list, or only its first value, from the document whose row the query is emitting. The result is

@@ -223,6 +223,8 @@ def case_documents(_, client):
     for steps in ("SORTBY 1 @x", "FILTER 1 SORTBY 1 @x", "SORTBY 2 @n DESC", "FILTER 1 SORTBY 2 @n DESC"):
         rows = client.ask("FT.AGGREGATE", "docs", "*", "LOAD", 3, "$.x", "AS", "x", *steps.split())[1:]
         same([row[1] for row in rows], [b"[9]", b"[10]", b"[100]"][::-1 if "DESC" in steps else 1], steps)
+    client.ask("JSON.SET", "d:0", "$.n", '["70", true, 4]')
+    same(client.ask(*"FT.AGGREGATE docs * GROUPBY 0 REDUCE SUM 1 @n AS s".split()), [1, [b"s", b"7"]])
     refused(client.ask(*"FT.AGGREGATE docs * GROUPBY 1 $[".split()), "offset")
     same(client.ask("FT.DROPINDEX", "docs", "DD"), b"OK")
 
