@@ -59,6 +59,14 @@ static void check_read(struct bzd_execution *execution, const struct bzd_field *
                                                        : "could not be read from a document");
 }
 
+/** Converts a number. An integer keeps all its 64 bits. */
+static blitzdb_datum datum_of_number(const struct bzd_json_node *node) {
+    if (node->kind == BLITZDB_JSON_DOUBLE)
+        return blitzdb_datum_real(node->real);
+    return node->kind == BLITZDB_JSON_INTEGER ? blitzdb_datum_integer(node->integer)
+                                              : blitzdb_datum_unsigned((uint64_t)node->integer);
+}
+
 static blitzdb_status show_node(const struct bzd_json_node *node, bool is_text, struct bzd_buffer *text,
                                 blitzdb_datum *datum_out) {
     struct bzd_slice bytes = {NULL, 0};
@@ -76,8 +84,7 @@ static blitzdb_status show_node(const struct bzd_json_node *node, bool is_text, 
         status = bzd_json_print(node, NULL, 0, text);
         bytes = bzd_slice_of(text->data, text->size);
     }
-    *datum_out = bzd_json_is_number(node) && !is_text ? blitzdb_datum_real(bzd_json_number(node))
-                                                      : blitzdb_datum_bytes(NULL, 0);
+    *datum_out = bzd_json_is_number(node) && !is_text ? datum_of_number(node) : blitzdb_datum_bytes(NULL, 0);
     datum_out->bytes = (blitzdb_bytes){bytes.size > 0 ? bytes.data : "", bytes.size};
     return status;
 }
@@ -89,12 +96,8 @@ void bzd_json_column_show_node(struct bzd_execution *execution, const struct bzd
     text->size = 0;
     *datum_out = blitzdb_datum_none();
     blitzdb_status status = BLITZDB_OK;
-    if (node->kind == BLITZDB_JSON_INTEGER)
-        *datum_out = blitzdb_datum_integer(node->integer);
-    else if (node->kind == BLITZDB_JSON_DOUBLE)
-        *datum_out = blitzdb_datum_real(node->real);
-    else if (bzd_json_is_number(node))
-        *datum_out = blitzdb_datum_unsigned((uint64_t)node->integer);
+    if (bzd_json_is_number(node))
+        *datum_out = datum_of_number(node);
     else
         status = show_node(node, false, text, datum_out);
     text->env = NULL;

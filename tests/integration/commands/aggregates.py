@@ -218,6 +218,9 @@ def case_documents(_, client):
         ("fox", "ADDSCORES SCORER DISMAX GROUPBY 0 REDUCE SUM 1 @__score AS s", [b"s", b"3"]),
     ):
         same(client.ask("FT.AGGREGATE", "docs", query, *steps.split())[1:], rows, steps)
+    for i in range(3):
+        client.ask("JSON.SET", "d:%d" % i, "$.id", 2**60 + i)
+    same(client.ask(*"FT.AGGREGATE docs * LOAD 3 $.id AS id APPLY @id AS copy GROUPBY 1 @copy".split())[0], 3)
     for i, (x, n) in enumerate((([100], [None, 3]), ([9], [1]), ([10], [2]))):
         client.ask("JSON.SET", "d:%d" % i, "$", json.dumps({"x": x, "n": n}))
     for steps in ("SORTBY 1 @x", "FILTER 1 SORTBY 1 @x", "SORTBY 2 @n DESC", "FILTER 1 SORTBY 2 @n DESC"):
