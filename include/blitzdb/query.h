@@ -142,6 +142,8 @@ enum blitzdb_query_flags {
      * JSON text of any other value. Since 0.1.2
      */
     BLITZDB_QUERY_ALL_MATCHES = 8,
+    /** A column of a JSON document that has an `order` holds the value that it is sorted by. Since 0.1.2 */
+    BLITZDB_QUERY_SORT_VALUES = 16,
 };
 
 /** How the relevance of a key is computed. docs/search.md has the formulas. Since 0.1.2 */

@@ -194,8 +194,8 @@ blitzdb_status bzd_query_copy(const blitzdb_query *given, blitzdb_query *query_o
 }
 
 static blitzdb_status check(const blitzdb_query *query) {
-    const uint32_t flags =
-        BLITZDB_QUERY_WHOLE_HASH | BLITZDB_QUERY_RANKED | BLITZDB_QUERY_EXACT | BLITZDB_QUERY_ALL_MATCHES;
+    const uint32_t flags = BLITZDB_QUERY_WHOLE_HASH | BLITZDB_QUERY_RANKED | BLITZDB_QUERY_EXACT |
+                           BLITZDB_QUERY_ALL_MATCHES | BLITZDB_QUERY_SORT_VALUES;
     if (query->index == NULL || !bzd_size_is_valid(query->columns, query->column_count) ||
         query->flags > flags)
         return bzd_error_set(query->error, BLITZDB_INVALID, 0,

@@ -46,7 +46,9 @@ static void read_datum(const struct bzd_result *result, const void *subject, siz
 /** Reads a column of the row that is emitted. */
 static void show_datum(struct bzd_result *result, const void *subject, size_t index) {
     struct bzd_column *column = &result->columns.all[index];
-    if (result->execution->view.declared->type == BLITZDB_TYPE_JSON && column->kind <= BLITZDB_COLUMN_VALUE)
+    const blitzdb_query *query = &result->execution->query;
+    if (result->execution->view.declared->type == BLITZDB_TYPE_JSON && column->kind <= BLITZDB_COLUMN_VALUE &&
+        ((query->flags & BLITZDB_QUERY_SORT_VALUES) == 0 || query->columns[index].order == 0))
         bzd_json_column_show(result->execution, column->field, subject, column->kind == BLITZDB_COLUMN_VALUE,
                              &column->text, &result->data[index]);
     else

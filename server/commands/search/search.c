@@ -363,7 +363,7 @@ static bool choose_columns(struct search *search) {
         return false;
     context->query.columns = search->columns;
     context->query.column_count = search->label_count;
-    context->query.flags |= BLITZDB_QUERY_RANKED;
+    context->query.flags |= BLITZDB_QUERY_RANKED | BLITZDB_QUERY_SORT_VALUES;
     if (context->options.dialect >= 3 && context->info->index->type == BLITZDB_TYPE_JSON)
         context->query.flags |= BLITZDB_QUERY_ALL_MATCHES;
     if (search->has_scores) {

@@ -203,6 +203,9 @@ def case_documents(_, client):
                  {"tags": ["b"], "n": 9, "text": "fox fox", "more": "y" * 9000}, {"tags": [], "n": 2.5, "text": "dog"})
     for i, document in enumerate(documents):
         same(client.ask("JSON.SET", "d:%d" % i, "$", json.dumps(document)), b"OK")
+    for dialect in (2, 3):
+        same(client.ask(*"FT.SEARCH docs * SORTBY n WITHSORTKEYS NOCONTENT DIALECT".split(), dialect),
+             [3, b"d:2", b"#2.5", b"d:1", b"#9", b"d:0", b"#10"])
     for query, steps, *rows in (
         ("*", "GROUPBY 1 @tag REDUCE SUM 1 @n AS s SORTBY 1 @tag", [b"tag", b"a", b"s", b"11"], [b"tag", b"b", b"s", b"20"],
          [b"tag", None, b"s", b"2.5"]),
