@@ -338,9 +338,14 @@ static bool are_equal_strings(const struct bzd_json_node *a, const struct bzd_js
     }
 }
 
-/** Compares two values. It gives up after `rows_left` rows, which only a damaged document can reach. */
+struct equality_test {
+    uint64_t rows_left; /**< The test gives up at 0, which only a damaged document can reach. */
+    int64_t work;
+};
+
 static __attribute__((cold)) bool are_equal(const struct bzd_json_node *a, const struct bzd_json_node *b,
-                                            uint64_t *rows_left) {
+                                            struct equality_test *test) {
+    enum { SCANNED_BYTES_PER_UNIT = 32 };
     if (a->kind != b->kind)
         return false;
     const size_t length = bzd_json_length(a);
@@ -361,13 +366,20 @@ static __attribute__((cold)) bool are_equal(const struct bzd_json_node *a, const
     while (bzd_json_next(&children, &name, &child)) {
         const bool is_there = name.data != NULL ? bzd_json_member(searched, name, &other)
                                                 : bzd_json_next(&others, NULL, &other);
-        if (!is_there || (searched->run != 0 && --*rows_left == 0) || !are_equal(&child, &other, rows_left))
+        test->work += 1 + (name.data != NULL ? searched->size / SCANNED_BYTES_PER_UNIT : 0);
+        if (!is_there || (searched->run != 0 && --test->rows_left == 0) || !are_equal(&child, &other, test))
             return false;
     }
     return true;
 }
 
+bool bzd_json_equal_charged(const struct bzd_json_node *a, const struct bzd_json_node *b, int64_t *budget) {
+    struct equality_test test = {bzd_json_row_limit(a) + bzd_json_row_limit(b), 0};
+    const bool is_equal = are_equal(a, b, &test);
+    *budget -= test.work;
+    return is_equal;
+}
+
 bool bzd_json_equal(const struct bzd_json_node *a, const struct bzd_json_node *b) {
-    uint64_t rows_left = bzd_json_row_limit(a) + bzd_json_row_limit(b);
-    return are_equal(a, b, &rows_left);
+    return bzd_json_equal_charged(a, b, &(int64_t){0});
 }

@@ -87,6 +87,9 @@ size_t bzd_json_next_numbers(struct bzd_json_children *children, double numbers_
  */
 bool bzd_json_equal(const struct bzd_json_node *a, const struct bzd_json_node *b);
 
+/** Works like bzd_json_equal(), and subtracts at least 1 from `*budget` for each child that it compares. */
+bool bzd_json_equal_charged(const struct bzd_json_node *a, const struct bzd_json_node *b, int64_t *budget);
+
 /* The remaining functions are for code that edits rows. */
 
 /**

@@ -98,7 +98,7 @@ static blitzdb_status visit_right(void *user, const struct bzd_json_match *match
         return compare_strings(comparison, b);
     else if (a->kind == BLITZDB_JSON_BOOLEAN)
         found = 1u << (1 + a->integer - b->integer);
-    else if (bzd_json_equal(a, b))
+    else if (bzd_json_equal_charged(a, b, &comparison->evaluation->work))
         found = BZD_JSON_EQUAL;
     /* The size of a large container is not known, so comparing two is charged as reading the document. */
     if (bzd_json_has_run(a) && bzd_json_has_run(b))

@@ -228,6 +228,12 @@ Test(json_path, work_is_bounded) {
     cr_assert_str_eq(evaluate(deep, repeated("$..[0]", "[?@==1]", 255, ""), 0, print_match), "1 1");
 }
 
+/* A comparison of two containers is charged for each pair of children. */
+Test(json_path, comparisons_are_bounded) {
+    cr_assert_str_eq(evaluate(repeated("[1", ",1", 1399, "]"), "$[?($==$)]", 0, ignore),
+                     blitzdb_status_text(BLITZDB_TOO_LARGE));
+}
+
 /* Callers keep every match in memory, so a union cannot multiply the values of a document without limit. */
 Test(json_path, matches_are_bounded) {
     const char *ones = repeated("[1", ",1", 8999, "]");
