@@ -120,11 +120,8 @@ blitzdb_status blitzdb_index_drop(blitzdb *db, const char *name) {
     struct bzd_index *index = all != NULL ? bzd_index_find(all->first, db, name) : NULL;
     if (index == NULL)
         return bzd_unlock_all(db, BLITZDB_NOT_FOUND, 0);
-    const struct bzd_record removal = {.type = BZD_RECORD_ATTACH, .key = index->declaration->record.key};
     uint64_t position = 0;
-    status = bzd_index_alias_remove_all(db, index->declaration->index.name, &position);
-    if (status == BLITZDB_OK)
-        status = bzd_attach(db, &removal, &position);
+    status = bzd_index_detach(db, index->declaration, &position);
     if (status == BLITZDB_OK)
         bzd_indexes_drop(index);
     status = bzd_unlock_all(db, status, position);

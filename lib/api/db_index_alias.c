@@ -62,17 +62,43 @@ static bool is_alias_in(const blitzdb *db, const struct bzd_attachment *attachme
            alias_out->keyspace == bzd_store_keyspace(&db->core->store, db->keyspace);
 }
 
-blitzdb_status bzd_index_alias_remove_all(const blitzdb *db, const char *index, uint64_t *position_out) {
-    blitzdb_status status = BLITZDB_OK;
-    for (const struct bzd_attachment *at = db->core->store.attachments.first, *next;
-         at != NULL && status == BLITZDB_OK; at = next) {
-        const struct bzd_record removal = {.type = BZD_RECORD_ATTACH, .key = at->record.key};
-        struct bzd_index_alias alias;
+/** Returns true if an attachment is the declaration of the index or one of its aliases. */
+static bool belongs_to(const blitzdb *db, const struct bzd_attachment *attachment,
+                       const struct bzd_declaration *declaration) {
+    struct bzd_index_alias alias;
+    return is_alias_in(db, attachment, &alias)
+               ? strcmp(alias.index, declaration->index.name) == 0
+               : bzd_slice_equal(attachment->record.key, declaration->record.key);
+}
+
+blitzdb_status bzd_index_detach(const blitzdb *db, const struct bzd_declaration *declaration,
+                                uint64_t *position_out) {
+    struct bzd_attachments *all = &db->core->store.attachments;
+    size_t size = 0;
+    uint32_t count = 0;
+    uint8_t *to = NULL;
+    for (const struct bzd_attachment *at = all->first; at != NULL; at = at->next)
+        if (belongs_to(db, at, declaration)) {
+            size += bzd_record_size(&(struct bzd_record){.type = BZD_RECORD_ATTACH, .key = at->record.key});
+            count++;
+        }
+    blitzdb_status status = bzd_txn_log_need_format(db, bzd_record_format(BZD_RECORD_ATTACH));
+    if (status == BLITZDB_OK && db->core->logging)
+        status = bzd_txn_log_append_begin(db, size, count, 0, &to);
+    if (status != BLITZDB_OK)
+        return status;
+    for (struct bzd_attachment *at = all->first, *next; at != NULL; at = next) {
         next = at->next;
-        if (is_alias_in(db, at, &alias) && strcmp(alias.index, index) == 0)
-            status = bzd_attach(db, &removal, position_out);
+        if (!belongs_to(db, at, declaration))
+            continue;
+        at->record = (struct bzd_record){.type = BZD_RECORD_ATTACH, .key = at->record.key};
+        if (to != NULL)
+            to = bzd_record_encode(to, &at->record);
+        bzd_attachment_put(&db->core->env, all, at);
     }
-    return status;
+    if (to != NULL)
+        bzd_txn_log_append_end(db, size, count, position_out);
+    return BLITZDB_OK;
 }
 
 blitzdb_status blitzdb_alias_list(blitzdb *db, blitzdb_alias_fn fn, void *user) {

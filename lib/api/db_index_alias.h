@@ -5,12 +5,14 @@
 #ifndef BZD_DB_INDEX_ALIAS_H
 #define BZD_DB_INDEX_ALIAS_H
 
+#include "index/declaration.h"
 #include "write/core.h"
 
 /**
- * Removes the aliases of an index in the handle's keyspace, and logs each removal. The caller has locked
- * every shard.
+ * Removes the attachments of an index, which are its declaration and its aliases. The removals are logged as
+ * one batch, so a failure changes nothing. The caller has locked every shard.
  */
-blitzdb_status bzd_index_alias_remove_all(const blitzdb *db, const char *index, uint64_t *position_out);
+blitzdb_status bzd_index_detach(const blitzdb *db, const struct bzd_declaration *declaration,
+                                uint64_t *position_out);
 
 #endif

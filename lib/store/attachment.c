@@ -77,7 +77,8 @@ void bzd_attachment_put(const blitzdb_env *env, struct bzd_attachments *all,
         join(all, old != NULL ? old->previous : all->last, attachment);
         join(all, attachment, old != NULL ? old->next : NULL);
     } else {
-        bzd_free(env, attachment);
+        if (attachment != old)
+            bzd_free(env, attachment);
         if (old == NULL)
             return;
         remove_from_tree(link);

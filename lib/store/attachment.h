@@ -36,7 +36,10 @@ struct bzd_attachment *bzd_attachment_create(const blitzdb_env *env, const struc
 /** Returns the attachment with this name, or NULL. */
 const struct bzd_attachment *bzd_attachment_find(struct bzd_attachments *all, struct bzd_slice name);
 
-/** Adds an attachment, replacing any of the same name. An empty attachment only removes the old one. */
+/**
+ * Adds an attachment, replacing any of the same name. An empty attachment only removes the old one. To remove
+ * an attachment without allocating, empty its value and pass the attachment itself.
+ */
 void bzd_attachment_put(const blitzdb_env *env, struct bzd_attachments *all,
                         struct bzd_attachment *attachment);
 

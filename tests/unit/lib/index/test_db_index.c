@@ -1,4 +1,5 @@
 /** Tests indexes under the rarer ways in which data change. Each key is a hash with the number `n`. */
+#include <blitzdb/alias.h>
 #include <errno.h>
 
 #include "index/index.h" /* before the fixture, whose `db` its parameters would shadow */
@@ -290,4 +291,20 @@ Test(index, survives_lack_of_memory) {
         cr_assert(close_view(&view) == 1 && sum_of(db) == number);
     }
     cr_assert(blitzdb_flush_all(db) == BLITZDB_OK && stats().entry_bytes == 0);
+}
+
+/* A drop that fails keeps the aliases, and a drop that succeeds removes them. */
+Test(index, drop_is_atomic) {
+    blitzdb_index_info info;
+    cr_assert_eq(create(db, 0, 0), BLITZDB_OK);
+    cr_assert_eq(blitzdb_alias_set(db, "alias", "i", 0), BLITZDB_OK);
+    for (uint64_t nth = 1;; nth++) {
+        mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth});
+        const blitzdb_status status = blitzdb_index_drop(db, "i");
+        mem_env_disarm(disk);
+        if (status == BLITZDB_OK)
+            break;
+        cr_assert_eq(blitzdb_index_describe(db, "alias", keep_info, &info), BLITZDB_OK);
+    }
+    cr_assert_eq(blitzdb_alias_set(db, "alias", NULL, 0), BLITZDB_NOT_FOUND);
 }
