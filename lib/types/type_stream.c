@@ -133,18 +133,27 @@ static void decode(struct bzd_slice item, struct bzd_decoded *out) {
         name.data, name.size, value, item.size - (size_t)(value - (const uint8_t *)item.data), 0, 0};
 }
 
-/**
- * Returns the first eight bytes of a name with an id as a sort key. Only the name of an entry can be shorter.
- */
+/** Returns the first eight bytes of a name as a sort key. A shorter name is padded with zeros. */
+static inline uint64_t key_of_bytes(struct bzd_slice name) {
+    if (name.size >= 8)
+        return __builtin_bswap64(bzd_load_u64(name.data));
+    return load_bytes(name.data, name.size) << 8 << 8 * (7 - name.size);
+}
+
+/** Returns the sort key of an item. Of the names with an id, only that of an entry can be shorter than the
+ * key. */
 static uint64_t key_of(const struct bzd_heap *heap, struct bzd_slice item) {
     const uint8_t *at = item.data;
     (void)heap;
     if (!has_id(at))
-        return 0;
-    if (item.size < 8)
-        return load_bytes(at, item.size) << 8 << 8 * (7 - item.size);
-    uint64_t key = __builtin_bswap64(bzd_load_u64(at));
-    return *at >= BZD_ROW_ENTRY && at[6] < TWO_BYTES ? key >> 8 << 8 : key;
+        return key_of_bytes(name_of(item));
+    const uint64_t key = key_of_bytes(item);
+    return item.size >= 8 && *at >= BZD_ROW_ENTRY && at[6] < TWO_BYTES ? key >> 8 << 8 : key;
+}
+
+/** Returns the sort key of a name that is given in two parts. */
+static inline uint64_t key_of_parts(struct bzd_slice first, struct bzd_slice rest) {
+    return key_of_bytes(first) | (first.size < 8 ? key_of_bytes(rest) >> 8 * first.size : 0);
 }
 
 struct search {
@@ -170,7 +179,7 @@ static bool is_before(const struct bzd_bound *bound, struct bzd_slice item) {
 /** Moves to where a name is or belongs, and returns true if it is there. */
 static bool seek_parts(const struct bzd_tree *tree, struct bzd_slice first, struct bzd_slice rest,
                        struct bzd_place *place) {
-    const struct search search = {{key_of(NULL, first), is_before, first}, rest};
+    const struct search search = {{key_of_parts(first, rest), is_before, first}, rest};
     return bzd_place_at_bound(place, tree, &search.bound) && compare(&search, bzd_place_item(place)) == 0;
 }
 
@@ -196,7 +205,7 @@ void bzd_row_find_next(const struct bzd_tree *trees, const struct bzd_row_name *
                        struct bzd_found *found) {
     enum { STEPS_MAX = 12 }; /* When a few consumers take turns, one's rows are at most this far apart. */
     const struct bzd_slice bytes = {name->bytes, name->size};
-    const struct search search = {{key_of(NULL, bytes), is_before, bytes}, name->rest};
+    const struct search search = {{key_of_parts(bytes, name->rest), is_before, bytes}, name->rest};
     for (unsigned i = 0; found->is_there && i < STEPS_MAX && bzd_place_step(found->places, false); i++) {
         const struct bzd_slice item = bzd_place_item(found->places);
         if (key_of(NULL, item) < search.bound.key)
