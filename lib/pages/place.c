@@ -275,6 +275,15 @@ static inline size_t bytes_of_bodies(const uint8_t *sizes, unsigned count, bool 
     }
 }
 
+/** Prefetches the beginnings of a page's blobs, because a binary search would wait for one after another. */
+static __attribute__((noinline)) void prefetch_blobs(const struct bzd_heap *heap,
+                                                     const struct bzd_page *page) {
+    const uint8_t *sizes = bzd_page_sizes(page), *body = bzd_page_bodies(page);
+    for (unsigned i = 0; i < page->head.count; body += bzd_body_size(sizes[i++]))
+        if (sizes[i] == BZD_BLOB_MARK)
+            bzd_prefetch(bzd_heap_head(heap, bzd_stub_ref(body)) + 1);
+}
+
 bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
     for (struct bzd_node *node = enter_root(place, tree); node != NULL;)
         node = enter_child(place, node, last_before(place->heap, node, bound));
@@ -286,6 +295,8 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
     const unsigned count = place->page->head.count;
     const bool has_blobs = (place->page->head.flags & BZD_HAS_BLOBS) != 0;
     unsigned index = 0;
+    if (has_blobs)
+        prefetch_blobs(place->heap, place->page);
     /* The binary search advances in halving steps, so that it adds up only the sizes within each step. */
     for (unsigned step = 1u << (31 - __builtin_clz(count)); step > 0; step /= 2) {
         if (index + step > count)
