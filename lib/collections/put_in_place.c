@@ -3,7 +3,7 @@
 #include "types/type_hash.h"
 #include "types/type_sorted_set.h"
 
-enum { PUTS_MAX = 128 };
+enum { PUTS_MAX = 128, FILTER_WORDS = 16 };
 
 /** A blob that no page refers to. It holds the old or the new version of a field of a hash. */
 struct held_blob {
@@ -21,6 +21,7 @@ struct bzd_puts {
     struct bzd_buffer deferred;
     uint8_t deferred_room[BZD_EDITING_ROOM];
     uint32_t hashes[PUTS_MAX];
+    uint64_t filter[FILTER_WORDS]; /**< a Bloom filter of `hashes` */
     union unfinished {
         struct held_blob blob;
         struct bzd_score_change score;
@@ -102,13 +103,23 @@ static void end_replacement(struct bzd_tree *tree, const struct held_blob *blob,
     (void)bzd_tree_replace(tree, found.places, &item);
 }
 
+/** Adds the hash of a name. Returns false if it is there already, because a name must not change twice. */
+static bool add_hash(struct bzd_puts *puts, uint32_t hash) {
+    uint64_t *word = &puts->filter[hash / 64 % FILTER_WORDS];
+    const uint64_t bit = UINT64_C(1) << hash % 64;
+    for (size_t i = 0; (*word & bit) != 0 && i < puts->count; i++)
+        if (puts->hashes[i] == hash)
+            return false;
+    *word |= bit;
+    puts->hashes[puts->count++] = hash;
+    return true;
+}
+
 blitzdb_status bzd_put_reversibly(struct bzd_editing *editing, const struct bzd_edit *edit,
                                   struct bzd_found *found, bool is_last) {
     struct bzd_puts *puts = editing->puts;
-    for (size_t i = 0; i < puts->count; i++)
-        if (puts->hashes[i] == found->hash)
-            return BLITZDB_BUSY;
-    puts->hashes[puts->count++] = found->hash;
+    if (!add_hash(puts, found->hash))
+        return BLITZDB_BUSY;
     blitzdb_status status = bzd_editing_prepare(editing, edit, found);
     if (status != BLITZDB_OK)
         return status;
@@ -173,6 +184,7 @@ blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const struct bzd_re
     if (!suits_request(editing, request))
         return BLITZDB_BUSY;
     puts.count = puts.unfinished_count = 0;
+    memset(puts.filter, 0, sizeof puts.filter);
     puts.deferred = (struct bzd_buffer){.env = editing->edits.env};
     puts.has_record = false;
     editing->puts = &puts;
