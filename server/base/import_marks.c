@@ -7,6 +7,8 @@
 #include <unistd.h>
 
 #define PARTIAL_ATTACHMENT "blitzdb.import.partial"
+/* This attachment exists if a keyspace was flushed or swapped after the partial import began. */
+#define FLUSHED_ATTACHMENT "blitzdb.import.flushed"
 
 static bool has_attachment(blitzdb *db, const char *name) {
     void *value = NULL;
@@ -17,13 +19,25 @@ static bool has_attachment(blitzdb *db, const char *name) {
     return status == BLITZDB_OK || status == BLITZDB_NO_MEMORY;
 }
 
+static blitzdb_status remove_attachment(blitzdb *db, const char *name) {
+    return has_attachment(db, name) ? blitzdb_attachment_set(db, name, NULL, 0) : BLITZDB_OK;
+}
+
 bool bzs_import_is_unfinished(blitzdb *db) {
     return has_attachment(db, BLITZDB_ATTACHMENT_KEEP_EXPIRED);
 }
 
 blitzdb_status bzs_import_forget_progress(blitzdb *db) {
-    return bzs_import_is_unfinished(db) ? blitzdb_attachment_set(db, BZS_IMPORT_STATE_ATTACHMENT, NULL, 0)
-                                        : BLITZDB_OK;
+    blitzdb_status status = BLITZDB_OK;
+    if (bzs_import_is_unfinished(db))
+        status = blitzdb_attachment_set(db, BZS_IMPORT_STATE_ATTACHMENT, NULL, 0);
+    if (status == BLITZDB_OK && has_attachment(db, PARTIAL_ATTACHMENT))
+        status = blitzdb_attachment_set(db, FLUSHED_ATTACHMENT, "1", 1);
+    return status;
+}
+
+bool bzs_import_was_flushed(blitzdb *db) {
+    return has_attachment(db, FLUSHED_ATTACHMENT);
 }
 
 static bool find_file(const char *dir, char path_out[PATH_MAX]) {
@@ -41,7 +55,8 @@ bool bzs_import_is_partial(blitzdb *db, const char *dir) {
 }
 
 blitzdb_status bzs_import_mark_partial(blitzdb *db) {
-    return blitzdb_attachment_set(db, PARTIAL_ATTACHMENT, "1", 1);
+    blitzdb_status status = blitzdb_attachment_set(db, PARTIAL_ATTACHMENT, "1", 1);
+    return status == BLITZDB_OK ? remove_attachment(db, FLUSHED_ATTACHMENT) : status;
 }
 
 blitzdb_status bzs_import_mark_directory(const char *dir) {
@@ -59,8 +74,8 @@ blitzdb_status bzs_import_clear_partial(blitzdb *db, const char *dir) {
     char path[PATH_MAX];
     if (find_file(dir, path) && unlink(path) != 0)
         return BLITZDB_IO;
-    return has_attachment(db, PARTIAL_ATTACHMENT) ? blitzdb_attachment_set(db, PARTIAL_ATTACHMENT, NULL, 0)
-                                                  : BLITZDB_OK;
+    blitzdb_status status = remove_attachment(db, PARTIAL_ATTACHMENT);
+    return status == BLITZDB_OK ? remove_attachment(db, FLUSHED_ATTACHMENT) : status;
 }
 
 void bzs_import_warn(const char *source_name) {

@@ -21,9 +21,11 @@
 bool bzs_import_is_unfinished(blitzdb *db);
 /**
  * Erases the progress of an unfinished `import --follow`, so that the import starts again. Call it before the
- * imported keys are flushed or their keyspace is swapped.
+ * imported keys are flushed or their keyspace is swapped. For any other import, it records the flush.
  */
 blitzdb_status bzs_import_forget_progress(blitzdb *db);
+/** Returns true if a keyspace was flushed or swapped since the last bzs_import_mark_partial(). */
+bool bzs_import_was_flushed(blitzdb *db);
 /**
  * Returns true if a restore, or an import without `--follow`, has begun and has not succeeded. `dir` may be
  * NULL.

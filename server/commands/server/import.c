@@ -183,6 +183,10 @@ static void run_partial(struct bzs_call *call) {
     int64_t is_partial = 0;
     if (!bzs_arg_at_least(call, 2, 0, BZS_NOT_POSITIVE, &is_partial))
         return;
+    if (is_partial == 0 && bzs_import_was_flushed(call->db)) {
+        bzs_reply_error(call->reply, "IMPORTGAP a database was flushed or swapped during this import");
+        return;
+    }
     blitzdb_status status = is_partial != 0 ? bzs_import_mark_partial(call->db)
                                             : bzs_import_clear_partial(call->db, call->server->config->dir);
     if (status == BLITZDB_OK)

@@ -296,12 +296,13 @@ bool bzx_work_move(struct bzx_work *work, const char *verb) {
                       "notice: this run resumes an earlier one, and misses changes to the keys that were "
                       "copied then; if the source has had writers since, check the result with --verify\n");
     bzx_progress_begin(&work->progress, verb, "keys", work->options.is_quiet);
-    if (work->deployment != NULL)
-        bzx_target_mark_partial(work->deployment, &work->baseline, true);
+    /* A resumed run keeps the earlier mark, which remembers any flush since the first run began. */
+    if (work->deployment != NULL && !(work->baseline.has_partial_import && rule_of(work).earlier_keys > 0))
+        (void)bzx_target_mark_partial(work->deployment, &work->baseline, true);
     const bool is_copied = bzx_copy(&copy, &work->failure);
     if (work->deployment != NULL &&
         (is_copied || (!work->baseline.has_partial_import && has_refused_all_input(work))))
-        bzx_target_mark_partial(work->deployment, &work->baseline, false);
+        work->tally.needs_attention |= !bzx_target_mark_partial(work->deployment, &work->baseline, false);
     if (!is_copied)
         return false;
     for (unsigned kind = 0; kind < indexes.kinds; kind++)

@@ -23,6 +23,7 @@ import termios
 import time
 
 sys.dont_write_bytecode = True  # nothing of a run stays in the source tree
+from group_process import ask_all, until  # noqa: E402
 from redis_process import RedisProcess, redis_release  # noqa: E402
 from seed import default_seed  # noqa: E402
 from server_process import ServerProcess  # noqa: E402
@@ -281,6 +282,26 @@ def expect_partial_directory(place, name):
     client = client_of(server)
     same("the mark", client.info("persistence")["import_partial"], "1")
     same("ABORT", (client.ask("IMPORT", "ABORT"), client.info("persistence")["import_partial"]), (b"OK", "0"))
+
+
+@case
+def flushed_target(place):
+    """A restore does not report success if its keys were flushed or swapped away while it ran."""
+    server = place.blitzdb()
+    client = client_of(server)
+    for batch in range(50):
+        ask_all(client, [("SET", "%d:%d" % (batch, i), os.urandom(1000)) for i in range(100)])
+    dump = place.run(0, "dump", "-s", server.socket, "-o", "-")
+    command = place.command("restore", "-i", "-", "-s", server.socket, "--no-state")
+    for words, status in (("FLUSHALL",), 3), (("FLUSHDB",), 3), (("SWAPDB", 0, 1), 3), (("PING",), 0):
+        client.ask("FLUSHALL")
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE, cwd=place.folder) as tool:
+            tool.stdin.write(dump[:-1000])
+            until(lambda: client.ask("DBSIZE"), "keys have arrived")
+            ask_all(client, [words])
+            said = tool.communicate(dump[-1000:], TIMEOUT_S)[1]
+        same("the status with %d keys, after %r" % (client.ask("DBSIZE"), said), tool.returncode, status)
+        same("the mark", client.info("persistence")["import_partial"], "1" if status else "0")
 
 
 def edit_state(place, name, old, new):

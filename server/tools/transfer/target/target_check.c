@@ -193,8 +193,9 @@ bool bzx_target_is_in_doubt(struct bzx_deployment *deployment, const struct bzx_
     return is_in_doubt;
 }
 
-void bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx_target_baseline *baseline,
+bool bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx_target_baseline *baseline,
                              bool is_partial) {
+    bool is_intact = true;
     for (unsigned group = 0; group < bzx_deployment_count(deployment) && !baseline->lacks_import_command;
          group++) {
         struct bzx_failure ignored = {BZX_EXIT_OK, ""};
@@ -202,13 +203,21 @@ void bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx
         struct bzt_reply *reply =
             client != NULL ? bzt_client_call(client, NULL, "IMPORT", "PARTIAL", is_partial ? "1" : "0", NULL)
                            : NULL;
-        if (!is_partial &&
-            (reply == NULL || (reply->type == BZT_ERROR && !bzt_reply_is_error(reply, "NOPERM"))))
+        const bool was_flushed = reply != NULL && bzt_reply_is_error(reply, "IMPORTGAP");
+        is_intact &= !was_flushed;
+        if (was_flushed)
+            (void)fprintf(stderr,
+                          "warning: a database of %s was flushed or swapped during the run, so keys may be "
+                          "missing; repeat the run with --replace, or accept the data with IMPORT ABORT\n",
+                          bzt_client_name(client));
+        else if (!is_partial &&
+                 (reply == NULL || (reply->type == BZT_ERROR && !bzt_reply_is_error(reply, "NOPERM"))))
             (void)fprintf(stderr, "warning: the target may wrongly report "
                                   "import_partial; run IMPORT PARTIAL 0 on it\n");
         bzt_reply_destroy(reply);
         bzt_client_close(client);
     }
+    return is_intact;
 }
 
 void bzx_target_report_evictions(struct bzx_deployment *deployment,

@@ -41,9 +41,10 @@ bool bzx_target_is_in_doubt(struct bzx_deployment *deployment, const struct bzx_
 
 /**
  * Sets or clears `import_partial` in the INFO of each group, so that an interrupted run does not look
- * complete. A target that lacks the command IMPORT, or forbids it to this user, gets no mark.
+ * complete. A target that lacks the command IMPORT, or forbids it to this user, gets no mark. Returns false,
+ * after a warning, if a group keeps its mark because a database was flushed or swapped meanwhile.
  */
-void bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx_target_baseline *baseline,
+bool bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx_target_baseline *baseline,
                              bool is_partial);
 
 /**
