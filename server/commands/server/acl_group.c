@@ -3,6 +3,7 @@
 #include "acl/user_changes.h"
 #include "acl/user_text.h"
 #include "commands/command.h"
+#include "session/session.h"
 #include "session/shared/group_users.h"
 
 /**
@@ -40,6 +41,7 @@ static bool commit(struct bzs_call *call, struct bzs_reply *text, bool is_whole)
                                 ? bzs_group_users_commit(call->server->group_users, text, is_whole)
                                 : BLITZDB_OK;
     bzs_reply_deinit(text);
+    call->session->wrote |= status == BLITZDB_OK; /* A later WAIT or WAITAOF must cover this change. */
     return end(call, status);
 }
 

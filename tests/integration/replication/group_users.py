@@ -447,11 +447,23 @@ def a_released_member_carries_the_users(options):
         equal(known(old, "return 1"), [options.scripts])
 
 
+def waits_cover_changes_of_users(options):
+    changes = [("ACL", "SETUSER", "app"), ("ACL", "DELUSER", "app"), ("CONFIG", "SET", "requirepass", "new"), ("ACL", "LOAD")]
+    with new_group(options) as group:
+        client, follower = group.leader().client(), group.followers()[0]
+        for change in changes + [("SCRIPT", "FLUSH")] * options.scripts:
+            ask_all(client, [("SET", "k", 1), ("WAIT", 2, 0)])
+            follower.pause()
+            equal(ask_all(client, [change, ("WAIT", 1, 0), ("WAITAOF", 0, 1, 0)])[1:], [1, [1, 1]])
+            follower.resume()
+
+
 CASES = [
     commands_change_all_members,
     a_follower_forwards_changes,
     the_follower_decides_every_login,
     a_new_password_works_at_once,
+    waits_cover_changes_of_users,
     a_password_without_a_secret_is_reported,
     an_uncommitted_grant_never_applies,
     a_member_never_falls_back_to_its_files,
