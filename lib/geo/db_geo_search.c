@@ -19,14 +19,14 @@ struct geo_match {
 };
 
 struct geo_search {
-    blitzdb_geo_query query; /**< checked, and with the defaults filled in */
-    struct bzd_area area;
     double sort_key_max;       /**< A member with a greater sort key cannot be a result. */
     uint64_t candidates;       /**< the number of members in the current score ranges */
     uint64_t work_left;        /**< how many more members may be examined */
     uint64_t count;            /**< the number of matches */
     struct bzd_buffer matches; /**< an array of struct geo_match */
     struct bzd_buffer names;
+    blitzdb_geo_query query; /**< checked, and with the defaults filled in */
+    struct bzd_area area;
 };
 
 static blitzdb_status read_query(const blitzdb_geo_query *given, blitzdb_geo_query *query) {

@@ -58,21 +58,21 @@ struct bzd_index {
     /** the number of pairs changed under the exclusive lock; it limits the size of a build step */
     uint64_t changes;
     bool has_failed; /**< an allocation has failed since a builder last checked */
+    /** A bit for each WORD field that has had a value other than exactly one word, such as a list of tags. A
+     * parallel write reads it without the lock. */
+    _Atomic uint64_t list_fields;
+    struct bzd_pair_memory memory;
+    struct bzd_pairs **trees;
+    struct bzd_text_index text;
+    struct bzd_buffer existing;  /**< while the database opens, pointers to the entries that it covers */
+    struct bzd_buffer *unsorted; /**< while the database opens, the pairs that each tree will get */
     /**
      * For each tree, a mask of the *mixed* codes, which different words may share. bzd_code_bit() maps a code
      * to its bit. The bits are cleared only when the trees are emptied.
      */
     uint64_t mixed[BZD_INDEX_TREES_MAX];
-    /** A bit for each WORD field that has had a value other than exactly one word, such as a list of tags. A
-     * parallel write reads it without the lock. */
-    _Atomic uint64_t list_fields;
-    uint64_t failures[BLITZDB_INDEX_FIELDS_MAX]; /**< see blitzdb_index_info::failures */
-    struct bzd_pair_memory memory;
-    struct bzd_text_index text;
-    struct bzd_buffer existing;  /**< while the database opens, pointers to the entries that it covers */
-    struct bzd_buffer *unsorted; /**< while the database opens, the pairs that each tree will get */
+    uint64_t failures[BLITZDB_INDEX_FIELDS_MAX];    /**< see blitzdb_index_info::failures */
     struct bzd_ivf *ivfs[BLITZDB_INDEX_FIELDS_MAX]; /**< for each approximate vector field; see vectors.h */
-    struct bzd_pairs **trees;
     struct bzd_field fields[];
 };
 

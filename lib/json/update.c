@@ -4,7 +4,6 @@
 #include "write/section.h"
 
 struct update {
-    struct bzd_json_editor editor;
     const struct bzd_json_operation *operation;
     /** The document before the call. Its pages do not change until bzd_json_editor_end(). */
     struct bzd_tree original;
@@ -17,6 +16,7 @@ struct update {
     struct bzd_buffer spare;
     bool is_single_set; /**< The operation is SET, and the path has at most one match. */
     bool is_done;       /**< That match has already been replaced. */
+    struct bzd_json_editor editor;
 };
 
 /**

@@ -20,13 +20,13 @@
 #include "os/file_reader.h"
 
 struct bzd_wal_segment {
-    struct bzd_file_reader file;
     uint64_t start; /**< position of the first group, from the name and checked against the header */
     uint64_t id;
     uint32_t format;                           /**< as the header said when the segment was opened */
     uint8_t database_id[BZD_DATABASE_ID_SIZE]; /**< as the header has it, for the caller to compare */
     uint64_t offset;                           /**< in the file, of the next group */
     bool recycled;                             /**< old bytes may stand behind the last group */
+    struct bzd_file_reader file;
 };
 
 /** A valid group. */

@@ -21,7 +21,6 @@ enum { BZD_EXECUTION_INLINE_WORDS = 512, BZD_STEPS_PER_CLOCK = 256 };
 enum { BZD_POSTINGS_PER_KEY = 16 };
 
 struct bzd_execution {
-    blitzdb_query query;
     const blitzdb_env *env;
     blitzdb_status status;
     uint64_t key_count; /**< the number of keys in the view, including expired ones */
@@ -31,7 +30,8 @@ struct bzd_execution {
     uint64_t postings;                 /**< the work of a text search so far, in postings */
     const struct bzd_text_hooks *text; /**< NULL unless the filter uses the inverted index */
     const void *emitted;               /**< the entry or group of the row that the callback is receiving */
-    struct bzd_buffer json_text;       /**< room in the arena for a JSON value that is not kept */
+    blitzdb_query query;
+    struct bzd_buffer json_text; /**< room in the arena for a JSON value that is not kept */
     uint64_t *spare;
     size_t spare_words;
     struct bzd_chunk *chunks;

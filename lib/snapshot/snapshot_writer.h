@@ -38,8 +38,6 @@ struct bzd_snapshot_info {
 };
 
 struct bzd_snapshot_writer {
-    struct bzd_snapshot_info info;
-    struct bzd_temporary file;
     struct bzd_feed *feed;   /**< receives the blocks instead of the file, or is NULL */
     struct bzd_buffer block; /**< blocks that were not written yet */
     size_t last_block;       /**< where in `block` the header of the last one is */
@@ -50,6 +48,8 @@ struct bzd_snapshot_writer {
     uint64_t synced;        /**< the file is on disk up to here */
     uint32_t block_number;  /**< of the first block in `block` */
     uint32_t block_records; /**< in the last one */
+    struct bzd_snapshot_info info;
+    struct bzd_temporary file;
 };
 
 /** Creates the temporary file (replacing one that a crash left) and writes the header. */

@@ -32,11 +32,11 @@ struct bzd_parts {
 struct bzd_store {
     /* constant after init */
     const blitzdb_env *env;
-    struct bzd_hash_key hash_key;
     uint32_t shard_count;
     struct bzd_shard *shards;
     struct bzd_shard **shard_at; /**< the address of each shard */
     void *shards_memory;
+    struct bzd_hash_key hash_key;
     struct bzd_keyspaces keyspaces;
     struct bzd_arena arenas[BZD_ARENAS];
     struct bzd_heap heap;

@@ -62,13 +62,13 @@ enum bzd_next_edit {
 struct bzd_stream_update {
     struct bzd_stream_call call;
     struct bzd_editing *editing;
-    struct bzd_value before;
     const struct bzd_value *now;
-    struct bzd_stream_group group;
     blitzdb_status status; /**< the first failure of an edit */
     enum bzd_next_edit next_edit;
     uint64_t next_rank; /**< the rank of the row that the next PUT replaces, or 0 if it has to search */
     blitzdb_stream_outcome outcome;
+    struct bzd_stream_group group;
+    struct bzd_value before;
     uint8_t piggybacks[BZD_PIGGYBACKS_MAX][BZD_BLOB_MARK / 2]; /**< the bytes of the piggybacked edits */
 };
 

@@ -111,9 +111,7 @@ struct bzd_large_changes {
 
 struct bzd_core {
     /* constant after open */
-    void *allocation; /**< the block in which the core was aligned to a cache line */
-    blitzdb_env env;
-    struct bzd_logger logger;
+    void *allocation;     /**< the block in which the core was aligned to a cache line */
     blitzdb_stem_fn stem; /**< may be NULL */
     void *stem_user;
     uint32_t keyspace_count;
@@ -131,6 +129,8 @@ struct bzd_core {
     bool uses_consensus;
     char *dir; /**< NULL if the database is only in memory */
     blitzdb_file *lock_file;
+    blitzdb_env env;
+    struct bzd_logger logger;
     struct bzd_recovery_result recovered;
     /* atomic; every call reads these, so they are kept apart from the fields that calls write */
     _Atomic uint64_t memory_limit;

@@ -24,27 +24,27 @@ enum { BZD_REPLAY_MS = 1 };
 
 struct bzd_section {
     struct bzd_core *core;
-    unsigned durability; /**< of the handle it was begun with */
-    unsigned kind;       /**< ::blitzdb_section_kind */
-    bool whole;          /**< every shard is locked */
-    bool shares_locks;   /**< The locks are held for reading. */
-    bool may_grow;       /**< there was room at begin, or it can be made behind the end */
-    bool frees_flushed;  /**< The end of the section waits until the flushed keys have been freed. */
-    bool leaves_flushed; /**< A flush has left its keys to maintenance, even if there is no thread. */
-    bool passes_limit;   /**< No call is refused because of the memory limit. */
-    int64_t now_ms;      /**< the moment at which all of its calls take place */
-    struct bzd_shard_set shards;
+    unsigned durability;       /**< of the handle it was begun with */
+    unsigned kind;             /**< ::blitzdb_section_kind */
+    bool whole;                /**< every shard is locked */
+    bool shares_locks;         /**< The locks are held for reading. */
+    bool may_grow;             /**< there was room at begin, or it can be made behind the end */
+    bool frees_flushed;        /**< The end of the section waits until the flushed keys have been freed. */
+    bool leaves_flushed;       /**< A flush has left its keys to maintenance, even if there is no thread. */
+    bool passes_limit;         /**< No call is refused because of the memory limit. */
+    int64_t now_ms;            /**< the moment at which all of its calls take place */
     struct bzd_buffer records; /**< encoded one behind the other */
     uint32_t record_count;
-    bool is_lost;    /**< the log has failed since the first of them */
-    size_t promised; /**< bytes that the log keeps free for them; 0: nothing was logged */
-    /** An array of the `struct bzd_parts_log` of its ADOPT records, which end with the section. */
-    struct bzd_buffer adopted;
+    bool is_lost;                      /**< the log has failed since the first of them */
+    size_t promised;                   /**< bytes that the log keeps free for them; 0: nothing was logged */
     struct bzd_optimistic *optimistic; /**< NULL unless this is an optimistic transaction (optimistic.h) */
     struct bzd_guard *held_guard;      /**< the guard to release when the section ends, or NULL */
     const char *refusal;               /**< the text for blitzdb_handle_error() */
     /** Indexed by keyspace. Only the first handle and those that were requested are filled in. */
     struct blitzdb *handles;
+    /** An array of the `struct bzd_parts_log` of its ADOPT records, which end with the section. */
+    struct bzd_buffer adopted;
+    struct bzd_shard_set shards;
 };
 
 static inline blitzdb *bzd_section_handle(struct bzd_section *section, unsigned keyspace) {
