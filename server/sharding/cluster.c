@@ -158,9 +158,6 @@ void bzs_cluster_destroy(struct bzs_cluster *cluster) {
 }
 
 bool bzs_cluster_start(struct bzs_cluster *cluster, struct bzs_group_thread *group) {
-    struct bzs_group_view view;
-    bzs_raft_status_view(cluster->host.raft_status, &view);
-    cluster->has_started_empty = view.group_id == 0;
     cluster->group = group;
     cluster->has_thread = pthread_create(&cluster->thread, NULL, run, cluster) == 0;
     return cluster->has_thread;
@@ -199,14 +196,9 @@ void bzs_cluster_receive(struct bzs_cluster *cluster, struct bzs_slice message) 
 }
 
 bool bzs_cluster_knows_slots(struct bzs_cluster *cluster, bool is_in_section) {
-    struct bzs_group_view view;
     if (!cluster->has_read_map && !is_in_section)
         bzs_cluster_refresh(cluster);
-    if (cluster->has_read_map)
-        return true;
-    /* A new Raft group is in no cluster, so its founders can report it before their first election. */
-    bzs_raft_status_view(cluster->host.raft_status, &view);
-    return cluster->has_started_empty && view.leader_id == 0;
+    return cluster->has_read_map;
 }
 
 int64_t bzs_cluster_map_deadline_ms(struct bzs_cluster *cluster, int64_t now_ms) {

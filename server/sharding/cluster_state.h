@@ -54,7 +54,6 @@ struct bzs_cluster {
     int64_t election_ms;
     pthread_t thread;
     bool has_thread;
-    bool has_started_empty; /**< This member belonged to no Raft group when it started. */
 
     /* Only the cluster thread uses these fields. They describe its last announcement. */
     int64_t announce_due_ms;

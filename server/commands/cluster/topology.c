@@ -11,6 +11,7 @@
 #include "commands/cluster/handlers.h"
 #include "commands/server/info_commands.h"
 #include "session/endpoint.h"
+#include "session/shared/sentinel.h"
 #include "session/suspend.h"
 
 enum { ID_SIZE = 41 };
@@ -198,8 +199,19 @@ static void reply_slots(struct bzs_call *call, const struct bzs_topology *topolo
     reply_gathered(call->reply, count, &ranges);
 }
 
+/**
+ * Works like check_knows_slots(), and also refuses if this member has had no leader for long. During an
+ * election a member lists itself as the master, because it holds commands until it can redirect them. A
+ * member that stays cut off must stop doing so, or its clients would never find the real leader. CLUSTER
+ * NODES is exempt, because operators need it during an outage.
+ */
+static bool check_can_route(struct bzs_call *call) {
+    return check_knows_slots(call) && (!bzs_sentinel_is_leader_overdue(call->server) ||
+                                       bzs_refuse(call, "LOADING This member is waiting for a leader"));
+}
+
 void bzs_run_cluster_slots(struct bzs_call *call) {
-    if (check_knows_slots(call))
+    if (check_can_route(call))
         reply_with(call, reply_slots);
 }
 
@@ -270,7 +282,7 @@ static void reply_shards(struct bzs_call *call, const struct bzs_topology *topol
 }
 
 void bzs_run_cluster_shards(struct bzs_call *call) {
-    if (check_knows_slots(call))
+    if (check_can_route(call))
         reply_with(call, reply_shards);
 }
 

@@ -78,6 +78,15 @@ void bzs_sentinel_master(struct bzs_server *server, struct bzs_sentinel_master *
     pthread_mutex_unlock(&server->sentinel.mutex);
 }
 
+bool bzs_sentinel_is_leader_overdue(struct bzs_server *server) {
+    enum { OVERDUE_TIMEOUTS = 3 };
+    struct bzs_sentinel_master master;
+    bzs_sentinel_follow_status(server); /* The caller can see a new role before the notification. */
+    bzs_sentinel_master(server, &master);
+    const int64_t due_ms = master.since_ms + OVERDUE_TIMEOUTS * server->config->group.election_ms;
+    return !master.is_up && bzs_clock_ms(CLOCK_MONOTONIC) >= due_ms;
+}
+
 bool bzs_sentinel_may_have_misled(struct bzs_server *server, int64_t connected_ms) {
     struct bzs_sentinel_master master;
     if (server->config->sentinel.port == 0)

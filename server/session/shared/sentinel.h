@@ -31,6 +31,9 @@ void bzs_sentinel_note_lost_link(struct bzs_server *server, const char *address)
 /** Copies what this member knows about the leader. */
 void bzs_sentinel_master(struct bzs_server *server, struct bzs_sentinel_master *master_out);
 
+/** Returns true if this member has known no leader for longer than an election normally takes. */
+bool bzs_sentinel_is_leader_overdue(struct bzs_server *server);
+
 /**
  * Returns true if a client that connected at this time, on the monotonic clock, may have been sent here by a
  * Sentinel reply that is now out of date. It is false without `sentinel-port`.

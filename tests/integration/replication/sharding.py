@@ -484,16 +484,20 @@ def channels_without_leader(server):
 
 
 def lone_member(server):
-    """Without a quorum, a restarted member reports no slots, but a founder of a new group does."""
+    """Without a quorum, an empty, a running and a restarted member all report no slots."""
     group = Group(*server, size=2, election_ms=400)
     member, other = group.members
     with contextlib.ExitStack() as stack:
         stack.push(group)
         member.start()
-        same(ranges(member), [(*ALL, member.port)])
+        refused(member.ask("CLUSTER", "SLOTS"), "LOADING")  # It cannot tell a new group from a replaced disk.
+        refused(member.ask("SSUBSCRIBE", "a"), "CLUSTERDOWN")
         other.start()
         group.settle()
+        until(lambda: not isinstance(member.ask("CLUSTER", "SLOTS"), Failure), "the member has read its slot map")
         other.kill()
+        until(lambda: isinstance(member.ask("CLUSTER", "SLOTS"), Failure), "the member stops listing itself as the master")
+        same(member.ask("CLUSTER", "NODES").count(b"myself"), 1)
         member.restart()
         for subcommand in ("SLOTS", "SHARDS", "NODES"):
             refused(member.ask("CLUSTER", subcommand), "LOADING")
