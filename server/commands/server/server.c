@@ -5,6 +5,7 @@
 #include "raft/group/group.h"
 #include "session/session.h"
 #include "session/shared/replication.h"
+#include "session/shared/sentinel.h"
 #include "session/shared/server.h"
 
 static void run_time(struct bzs_call *call) {
@@ -40,6 +41,22 @@ static bool is_member(const struct bzs_call *call) {
     return call->server->group != NULL;
 }
 
+/** Returns true if a member needs a leader to learn which of its data is committed, and cannot find one. */
+static bool lacks_committed_data(struct bzs_server *server) {
+    struct bzs_group_view view;
+    bzs_raft_status_view(server->raft_status, &view);
+    if (view.lacks_space) /* The snapshot then fails at once, with an error that names the real cause. */
+        return false;
+    return server->raft_status->role == BZS_ROLE_NONE && bzs_sentinel_is_leader_overdue(server);
+}
+
+/** Returns false, after an error reply, if the server cannot begin a snapshot. */
+static bool check_can_save(struct bzs_call *call) {
+    if (is_member(call) && lacks_committed_data(call->server))
+        return bzs_refuse(call, "ERR this member cannot write a Raft snapshot until it has a leader");
+    return has_directory(call);
+}
+
 /** Requests a Raft snapshot. Returns false if one is already in progress. */
 static bool request_raft_snapshot(struct bzs_server *server) {
     bool is_accepted = bzs_raft_status_request_save(server->raft_status);
@@ -57,14 +74,14 @@ static blitzdb_status save_raft_snapshot(struct bzs_server *server) {
     do {
         poll(NULL, 0, LOOK_MS);
         bzs_raft_status_view(server->raft_status, &view);
-    } while (view.is_saving && !server->stopping);
+    } while (view.is_saving && !server->stopping && !lacks_committed_data(server));
     if (view.is_saving)
         return BLITZDB_CANCELED;
     return !view.has_failed_to_save ? BLITZDB_OK : view.lacks_space ? BLITZDB_NO_SPACE : BLITZDB_IO;
 }
 
 static void run_save(struct bzs_call *call) {
-    if (!has_directory(call))
+    if (!check_can_save(call))
         return;
     blitzdb_status status =
         is_member(call) ? save_raft_snapshot(call->server) : bzs_keeper_snapshot(&call->server->keeper);
@@ -72,14 +89,14 @@ static void run_save(struct bzs_call *call) {
         bzs_reply_simple(call->reply, "OK");
     else if (status == BLITZDB_BUSY)
         bzs_reply_error(call->reply, SAVE_IN_PROGRESS);
-    else
+    else if (status != BLITZDB_CANCELED || check_can_save(call))
         bzs_reply_error(call->reply, "ERR %s", blitzdb_status_text(status));
 }
 
 /** Requests a background snapshot, and replies with the text for its ::bzs_save_verdict. */
 static void save_in_background(struct bzs_call *call, enum bzs_save_kind kind, bool may_schedule,
                                const char *const replies[]) {
-    if (!has_directory(call))
+    if (!check_can_save(call))
         return;
     bool in_exec = call->session->in_exec;
     enum bzs_save_verdict verdict;

@@ -346,6 +346,8 @@ def an_isolated_leader_reveals_nothing(group, leader, follower):
     ends_unanswered(reader)
     for reply in talk(after(leader, "READONLY"), "GET k; SET k v; DBSIZE; FUNCTION DUMP"):
         fails(reply, "CLUSTERDOWN")
+    for command in ("SAVE", "BGSAVE", "BGREWRITEAOF"):
+        fails(leader.ask(command), "ERR this member cannot write a Raft snapshot")
     with paused(leader):
         for member in others:
             member.start()
