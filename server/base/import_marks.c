@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#define PARTIAL_ATTACHMENT "blitzdb.import.partial"
 /* This attachment exists if a keyspace was flushed or swapped after the partial import began. */
 #define FLUSHED_ATTACHMENT "blitzdb.import.flushed"
 
@@ -31,7 +30,7 @@ blitzdb_status bzs_import_forget_progress(blitzdb *db) {
     blitzdb_status status = BLITZDB_OK;
     if (bzs_import_is_unfinished(db))
         status = blitzdb_attachment_set(db, BZS_IMPORT_STATE_ATTACHMENT, NULL, 0);
-    if (status == BLITZDB_OK && has_attachment(db, PARTIAL_ATTACHMENT))
+    if (status == BLITZDB_OK && has_attachment(db, BZS_IMPORT_PARTIAL_ATTACHMENT))
         status = blitzdb_attachment_set(db, FLUSHED_ATTACHMENT, "1", 1);
     return status;
 }
@@ -51,11 +50,11 @@ bool bzs_import_directory_is_marked(const char *dir) {
 }
 
 bool bzs_import_is_partial(blitzdb *db, const char *dir) {
-    return has_attachment(db, PARTIAL_ATTACHMENT) || bzs_import_directory_is_marked(dir);
+    return has_attachment(db, BZS_IMPORT_PARTIAL_ATTACHMENT) || bzs_import_directory_is_marked(dir);
 }
 
 blitzdb_status bzs_import_mark_partial(blitzdb *db) {
-    blitzdb_status status = blitzdb_attachment_set(db, PARTIAL_ATTACHMENT, "1", 1);
+    blitzdb_status status = blitzdb_attachment_set(db, BZS_IMPORT_PARTIAL_ATTACHMENT, "1", 1);
     return status == BLITZDB_OK ? remove_attachment(db, FLUSHED_ATTACHMENT) : status;
 }
 
@@ -74,7 +73,7 @@ blitzdb_status bzs_import_clear_partial(blitzdb *db, const char *dir) {
     char path[PATH_MAX];
     if (find_file(dir, path) && unlink(path) != 0)
         return BLITZDB_IO;
-    blitzdb_status status = remove_attachment(db, PARTIAL_ATTACHMENT);
+    blitzdb_status status = remove_attachment(db, BZS_IMPORT_PARTIAL_ATTACHMENT);
     return status == BLITZDB_OK ? remove_attachment(db, FLUSHED_ATTACHMENT) : status;
 }
 

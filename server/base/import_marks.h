@@ -14,6 +14,7 @@
 #include <blitzdb/blitzdb.h>
 
 #define BZS_IMPORT_PARTIAL_FILE "import-partial"
+#define BZS_IMPORT_PARTIAL_ATTACHMENT "blitzdb.import.partial"
 /** The attachment that holds the progress of the latest `import --follow`. */
 #define BZS_IMPORT_STATE_ATTACHMENT "blitzdb.import"
 

@@ -5,6 +5,7 @@
 #include <blitzdb/consensus.h>
 #include <blitzdb/format.h>
 
+#include "base/import_marks.h"
 #include "base/stemmer.h"
 #include "raft/consensus/fsm.h"
 #include "raft/consensus/raft_start.h"
@@ -70,11 +71,27 @@ static blitzdb_status load(struct bzs_conversion *conversion, const struct bzs_m
     return blitzdb_open(setup->single_dir, &options, db_out);
 }
 
+/** Copies the mark of a partial import from the directory into the data, so that all members get it. */
+static int copy_import_mark(const struct bzs_member_setup *setup, blitzdb *db) {
+    bool is_marked = false;
+    int failure = bzs_single_files_find(setup->env, setup->single_dir, BZS_IMPORT_PARTIAL_FILE, &is_marked);
+    if (!is_marked)
+        return failure;
+    blitzdb_status status = blitzdb_consensus_lead(db);
+    if (status == BLITZDB_OK)
+        status = blitzdb_attachment_set(db, BZS_IMPORT_PARTIAL_ATTACHMENT, "1", 1);
+    if (status == BLITZDB_OK)
+        status = blitzdb_consensus_follow(db);
+    return status == BLITZDB_OK ? 0 : ENOMEM;
+}
+
 static int write_snapshot(struct bzs_conversion *conversion, const struct bzs_member_setup *setup,
                           blitzdb *db) {
     struct bzs_raft_snapshot *snapshot = &conversion->snapshot;
     uint64_t begin = 0;
-    int failure = bzs_raft_snapshot_begin(snapshot, setup->env, setup->dir);
+    int failure = copy_import_mark(setup, db);
+    if (failure == 0)
+        failure = bzs_raft_snapshot_begin(snapshot, setup->env, setup->dir);
     if (failure != 0)
         return failure;
     snapshot->metadata = conversion->metadata;

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fnmatch.h>
 
+#include "base/import_marks.h"
 #include "raft/storage/files.h"
 
 #define HEX4 "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
@@ -62,7 +63,7 @@ int bzs_single_files_remove(const blitzdb_env *env, const char *dir) {
     static const char *const patterns[] = {
         "MANIFEST.tmp",  "log-" NUMBER ".tmp", "snapshot-" NUMBER ".tmp", "spare-" NUMBER,          "HISTORY",
         "times-" NUMBER, "log-" NUMBER,        "snapshot-" NUMBER,        BZS_RETIRED_MANIFEST_NAME};
-    int failure = 0;
+    int failure = remove_matching(env, dir, BZS_IMPORT_PARTIAL_FILE);
     for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]) && failure == 0; i++)
         failure = remove_matching(env, dir, patterns[i]);
     return failure;

@@ -219,7 +219,23 @@ def data_never_enters_a_group_that_exists(options):
         expect(group.digest() == before, "the group's data has changed")
 
 
-CASES = [every_released_format_is_converted, the_data_wins_from_the_lowest_address,
+def a_partial_import_marks_all_members(options):
+    def marks():
+        return {member.info("persistence")["import_partial"] for member in group.members}
+
+    group = Group(options.server, size=2, election_ms=ELECTION_MS)
+    converted, other = group.members
+    shutil.copytree(RELEASED / "server", converted.data)
+    pathlib.Path(converted.data, "import-partial").touch()
+    with group:
+        until(lambda: group.settle().ask("CLUSTER", "HANDOVER", other.address) == b"OK", "the other member leads")
+        expect(marks() == {"1"}, "a member lacks the mark")
+        compare(other.client, RELEASED)
+        ask_all(other.client(), [("IMPORT", "ABORT"), ("WAIT", 1, 0)])
+        expect(marks() == {"0"}, "a member keeps the mark")
+
+
+CASES = [every_released_format_is_converted, a_partial_import_marks_all_members, the_data_wins_from_the_lowest_address,
          the_data_wins_from_the_highest_address, a_lone_founder_serves_at_once_and_stays_a_member,
          a_damaged_snapshot_replaces_nothing, two_founders_with_data_found_nothing, data_never_enters_a_group_that_exists]
 
