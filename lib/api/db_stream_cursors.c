@@ -5,6 +5,7 @@
 #include "api/key_list.h"
 #include "collections/reading.h"
 #include "streams/rows.h"
+#include "write/spot.h"
 
 struct read_call {
     struct bzd_operation operation;
@@ -18,11 +19,29 @@ struct read_call {
 
 /* -- One attempt ------------------------------------------------------------------------------------- */
 
+static bool has_entries_after(const struct bzd_value *stream, blitzdb_stream_id id) {
+    return bzd_id_is_less(id, bzd_rows_last_entry_id(stream));
+}
+
+/** Returns true if delivering the new entries of a group to a consumer would return and change nothing. */
+static bool is_idle(const struct bzd_value *stream, const struct bzd_stream_group *group,
+                    const blitzdb_stream_reader *reader, const blitzdb *db) {
+    struct bzd_stream_consumer consumer;
+    /* Through a handle that cannot write, the delivery has to report the error. */
+    const bool may_write =
+        db->scope == NULL && db->section != NULL && db->section->kind != BLITZDB_SECTION_READS;
+    return may_write && !has_entries_after(stream, group->last_id) &&
+           bzd_rows_consumer(stream, group->number, bzd_slice_of(reader->consumer, reader->consumer_size),
+                             &consumer) &&
+           bzd_consumer_was_just_seen(&consumer, bzd_clock_ms(db));
+}
+
 /**
  * Checks that the cursor's stream and consumer group exist. For a read without a group, it replaces START_NEW
- * (`$` in Redis) with the stream's last id.
+ * (`$` in Redis) with the stream's last id. It sets `*is_idle_out` if the stream need not be read.
  */
-static blitzdb_status locate(const struct read_call *call, blitzdb *db, blitzdb_stream_cursor *cursor) {
+static blitzdb_status locate(const struct read_call *call, blitzdb *db, blitzdb_stream_cursor *cursor,
+                             bool *is_idle_out) {
     const blitzdb_stream_reader *reader = call->options.reader;
     struct bzd_reading reading;
     struct bzd_stream_group group;
@@ -38,6 +57,11 @@ static blitzdb_status locate(const struct read_call *call, blitzdb *db, blitzdb_
         cursor->start = BLITZDB_STREAM_START_AFTER;
         cursor->after = bzd_rows_head(stream).last_id;
     }
+    if (cursor->status == BLITZDB_OK)
+        *is_idle_out =
+            reader != NULL
+                ? cursor->start == BLITZDB_STREAM_START_NEW && is_idle(stream, &group, reader, db)
+                : cursor->start == BLITZDB_STREAM_START_AFTER && !has_entries_after(stream, cursor->after);
     bzd_reading_end(&reading);
     return reader != NULL ? cursor->status : BLITZDB_OK;
 }
@@ -86,15 +110,19 @@ static blitzdb_status read_all(struct bzd_operation *operation, blitzdb *db) {
     bool has_result = false;
     /* With a single stream, the delivery itself fails if the group is missing, so no check is needed. */
     const bool checks_first = operation->key_count > 1 || call->options.reader == NULL || db->scope != NULL;
+    /* Most streams of a poll have nothing new. Each of the others sets bit (index mod 64). */
+    uint64_t busy_bits = !checks_first;
     for (size_t i = 0; checks_first && i < operation->key_count; i++) {
-        status = locate(call, db, &call->cursors[i]);
+        bool is_skipped = false;
+        status = locate(call, db, &call->cursors[i], &is_skipped);
         if (status != BLITZDB_OK)
             return status;
+        busy_bits |= (uint64_t)!is_skipped << i % 64;
     }
     for (call->index = 0; call->index < operation->key_count; call->index++) {
         blitzdb_stream_cursor *cursor = &call->cursors[call->index];
         call->outcome = (blitzdb_stream_outcome){0};
-        if (status == BLITZDB_OK)
+        if (status == BLITZDB_OK && (busy_bits >> call->index % 64 & 1) != 0)
             status =
                 call->options.reader != NULL ? read_in_group(call, db, cursor) : read_alone(call, db, cursor);
         if (status != BLITZDB_OK)
@@ -115,14 +143,6 @@ static blitzdb_status attempt_read(struct bzd_operation *operation, size_t ready
 }
 
 /* -- What ends the wait ------------------------------------------------------------------------------ */
-
-static bool has_entries_after(const struct bzd_value *stream, blitzdb_stream_id id) {
-    struct bzd_rows rows;
-    if (!bzd_id_advance(&id))
-        return false;
-    bzd_rows_of_entries(&rows, stream, id, BZD_ID_MAX);
-    return bzd_rows_left(&rows) > 0;
-}
 
 static bool is_ready_alone(const struct bzd_wait_condition *condition, const struct bzd_value *value) {
     return value->type == &bzd_type_stream && has_entries_after(value, condition->after);

@@ -4,8 +4,6 @@
  */
 #include "streams/stream_update.h"
 
-enum { EMPTY_POLL_RESOLUTION_MS = 100 };
-
 /** The state of one call that delivers entries to a consumer. */
 struct delivering {
     struct bzd_stream_update *update;
@@ -241,9 +239,9 @@ static blitzdb_status run_for_consumer(struct bzd_stream_update *update,
                                     .now_ms = bzd_editing_timestamp_ms(update->editing)};
     give(&delivering);
     delivering.consumer.seen_ms = delivering.now_ms;
-    /* Updating `seen_ms` is a logged and replicated write, so an empty poll usually skips it. */
-    const uint64_t unseen_ms = (uint64_t)delivering.now_ms - (uint64_t)before.seen_ms;
-    const bool renews = unseen_ms >= (update->outcome.delivered > 0 ? 1 : EMPTY_POLL_RESOLUTION_MS);
+    const bool renews = update->outcome.delivered > 0
+                            ? delivering.now_ms != before.seen_ms
+                            : !bzd_consumer_was_just_seen(&before, delivering.now_ms);
     end_delivery(&delivering, update->outcome.new_consumers > 0 || renews ||
                                   before.active_ms != delivering.consumer.active_ms);
     return BLITZDB_OK;

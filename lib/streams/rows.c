@@ -110,20 +110,25 @@ bool bzd_rows_pending(const struct bzd_value *stream, uint64_t group, blitzdb_st
     return found->is_there;
 }
 
+blitzdb_stream_id bzd_rows_last_entry_id(const struct bzd_value *stream) {
+    struct bzd_place place;
+    if (stream->trees->root == 0)
+        return BZD_ID_MIN;
+    bzd_place_at_rank(&place, stream->trees, bzd_value_count(stream) - 1);
+    const struct bzd_slice last = bzd_place_item(&place);
+    return *(const uint8_t *)last.data >= BZD_ROW_ENTRY ? bzd_row_id(last, 0) : BZD_ID_MIN;
+}
+
 struct bzd_stream_head bzd_rows_head(const struct bzd_value *stream) {
     const struct bzd_tree *tree = stream->trees;
     uint64_t n[6] = {0};
     struct bzd_decoded first;
-    struct bzd_place place;
     if (tree->root == 0)
         return (struct bzd_stream_head){0};
     bzd_type_stream.decode(bzd_tree_first(tree->home.heap, tree->root), &first);
     read_numbers(&first.element, n, 6);
     struct bzd_stream_head head = {n[0], {n[1], n[2]}, {n[3], n[4]}, n[5]};
-    bzd_place_at_rank(&place, tree, bzd_value_count(stream) - 1);
-    const struct bzd_slice last = bzd_place_item(&place);
-    const blitzdb_stream_id id =
-        *(const uint8_t *)last.data >= BZD_ROW_ENTRY ? bzd_row_id(last, 0) : BZD_ID_MIN;
+    const blitzdb_stream_id id = bzd_rows_last_entry_id(stream);
     if (bzd_id_is_less(head.last_id, id))
         head.last_id = id;
     return head;

@@ -45,6 +45,12 @@ struct bzd_stream_consumer {
     int64_t seen_ms, active_ms;
 };
 
+/** Returns true if an empty poll need not update `seen_ms`, which would be a logged and replicated write. */
+static inline bool bzd_consumer_was_just_seen(const struct bzd_stream_consumer *consumer, int64_t now_ms) {
+    enum { RESOLUTION_MS = 100 };
+    return (uint64_t)now_ms - (uint64_t)consumer->seen_ms < RESOLUTION_MS;
+}
+
 struct bzd_stream_pending {
     blitzdb_stream_id id;
     uint64_t consumer;
@@ -100,6 +106,8 @@ bool bzd_rows_consumer(const struct bzd_value *stream, uint64_t group, struct bz
 bool bzd_rows_pending(const struct bzd_value *stream, uint64_t group, blitzdb_stream_id id,
                       struct bzd_found *found, struct bzd_stream_pending *out);
 struct bzd_stream_head bzd_rows_head(const struct bzd_value *stream);
+/** Returns the id of the last entry that exists, or ::BZD_ID_MIN if the stream has no entry. */
+blitzdb_stream_id bzd_rows_last_entry_id(const struct bzd_value *stream);
 
 /** Returns the stream's information, without the number of consumer groups. */
 blitzdb_stream_info bzd_rows_info(const struct bzd_value *stream);

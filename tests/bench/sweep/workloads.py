@@ -10,6 +10,7 @@ from typing import Any, Callable, Iterator
 from .model import Command, Fill, Step, Workload
 
 LONG = "x" * 400  # An element of this size is stored outside its page.
+URL = "https://shop.example/garden/furniture/tables/folding?colour=green&material=wood&page="
 VALUE = "v" * 32
 # The settings for commands that take long or move many bytes.
 HEAVY: dict[str, Any] = {"pipeline": 2, "clients": 2}
@@ -159,6 +160,9 @@ def sorted_sets() -> Iterator[Workload]:
     yield row("zadd-10", lambda s: "ZADD board " + " ".join(f"{s.any} player:{s.any}" for _ in range(10)), pipeline=4)
     yield Workload("sorted-set", "zadd-3-long", lambda s: "ZADD board " + " ".join(f"{s.any} {s.any}{LONG}" for _ in range(3)),
                    1000, "members", in_chunks("ZADD board", lambda n: f"{n} {n}{LONG}"), pipeline=4)
+    row = partial(Workload, "sorted-set", size=10000, unit="members", fill=in_chunks("ZADD pages", lambda n: f"0 {URL}{n}"))
+    yield row("zscore-tied", lambda s: f"ZSCORE pages {URL}{s.any}")
+    yield row("zscan-tied", lambda s: "ZSCAN pages 0 COUNT 1000 MATCH ftp:*", **HEAVY)
     row = partial(Workload, "sorted-set", size=200, unit="members",
                   fill=chain(fill, in_chunks("ZADD other", lambda n: f"{n} player:{2 * n}")))
     yield row("zscore", lambda s: f"ZSCORE board player:{s.any}")
@@ -195,6 +199,9 @@ def streams() -> Iterator[Workload]:
     row = partial(row, fill=chain(entries, once("XGROUP CREATE events workers 0", "XREADGROUP GROUP workers one STREAMS events >")))
     yield row("xpending-20", lambda s: "XPENDING events workers - + 20", pipeline=4)
     yield row("xclaim", lambda s: f"XCLAIM events workers worker:{s.number % 3} 0 1-{s.any + 1}")
+    yield Workload("stream", "poll-idle",
+                   lambda s: ("XREADGROUP", "GROUP", "workers", "one", "COUNT", 10, "STREAMS", *range(s.size), *">" * s.size),
+                   3, "streams", chain(each(lambda n: f"XADD {n} * kind click"), each(lambda n: f"XGROUP CREATE {n} workers $")))
 
 
 def places() -> Iterator[Workload]:

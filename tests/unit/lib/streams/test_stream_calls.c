@@ -382,3 +382,43 @@ Test(stream, empty_polls_are_rarely_logged) {
     OK(blitzdb_stream_deliver(KEY, &ann, WITH(delivery, .flags = BLITZDB_STREAM_NO_ACK), NULL, NULL, NULL));
     shows(blitzdb_stream_list_consumers(KEY, &ann, note_consumer, NULL, NULL), "/ann seen 0 active -1 has 0");
 }
+
+enum { POLLED = 70 };
+
+/** Reads the new entries of streams with names of one byte, the last of which is "s". */
+static blitzdb_status poll_all(blitzdb *handle, const blitzdb_stream_reader *reader,
+                               blitzdb_stream_cursor cursors[POLLED]) {
+    static char names[POLLED];
+    for (int i = 0; i < POLLED; i++) {
+        names[i] = (char)('s' - (POLLED - 1) + i);
+        cursors[i] = (blitzdb_stream_cursor){&names[i], 1, .start = BLITZDB_STREAM_START_NEW};
+    }
+    return blitzdb_stream_read(handle, POLLED, cursors, WITH(read_options, .reader = reader), NULL, NULL,
+                               NULL);
+}
+
+/* A poll skips an idle stream, unless it has to create or update the consumer, or to report an error. */
+Test(stream, a_poll_of_many_streams_skips_only_idle_ones) {
+    blitzdb_stream_cursor cursors[POLLED];
+    for (int i = 0; i < POLLED; i++)
+        OK(blitzdb_stream_create_group(db, &(char){(char)('s' - i)}, 1, &fresh, 0));
+    cr_assert_eq(poll_all(db, &ann, cursors), BLITZDB_TIMED_OUT);
+    cr_assert_eq(cursors[POLLED - 1].new_consumers, 1);
+
+    mem_env_advance_ms(disk, 100);
+    cr_assert_eq(poll_all(db, &ann, cursors), BLITZDB_TIMED_OUT);
+    shows(blitzdb_stream_list_consumers(KEY, &ann, note_consumer, NULL, NULL), "/ann seen 0 active -1 has 0");
+
+    OK(append(0, 0, 0));
+    OK(poll_all(db, &ann, cursors));
+    for (int i = 0; i < POLLED; i++)
+        cr_assert_eq(cursors[i].count, i == POLLED - 1);
+
+    const blitzdb_section_options reads = {.struct_size = sizeof reads, .kind = BLITZDB_SECTION_READS};
+    blitzdb_section *section;
+    blitzdb *inside;
+    OK(blitzdb_section_begin(db, &reads, &section));
+    OK(blitzdb_section_handle(section, 0, &inside));
+    cr_assert_eq(poll_all(inside, &ann, cursors), BLITZDB_INVALID);
+    OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+}
