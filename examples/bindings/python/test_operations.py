@@ -228,6 +228,23 @@ class CompoundCalls(Memory):
         self.assertEqual(self.db.query("i", columns=[blitzdb.Column("tag", "t")]), [(b"x",), (b"y",), (b"z",)])
         self.assertEqual((self.db.delete_where("i", blitzdb.where("t", equal="x")), self.db.delete_where("i", None), len(self.db)), (1, 2, 0))
 
+    def test_a_delete_refuses_a_value_that_is_none(self):
+        self.db["lock"] = "theirs"
+        for name in ("expected", "unless"):
+            self.assertRaises(TypeError, self.db.delete, "lock", **{name: None})
+            self.assertRaises(TypeError, self.db.batch().delete, "lock", **{name: None})
+        self.assertTrue(self.db.delete("lock", expected="theirs", unless=None))
+
+    def test_a_delete_refuses_a_bound_that_is_none(self):
+        self.db.create_index("i", {"age": "number"})
+        self.db.as_hash("a")["age"] = "1"
+        for name in ("min", "max", "above", "below"):
+            unbounded = blitzdb.where("age", **{name: None})
+            for where in (unbounded, blitzdb.where("age") & unbounded.weighted(2)):
+                self.assertRaises(TypeError, self.db.delete_where, "i", where)
+            self.assertEqual(self.db.query("i", unbounded), [(b"a",)])
+        self.assertEqual(self.db.delete_where("i", blitzdb.where("age", min=0)), 1)
+
     def test_slots_and_lazy_flushes(self):
         with blitzdb.open(count_slots=True) as db:
             db.mset({"{foo}a": "1", "{foo}b": "2"})

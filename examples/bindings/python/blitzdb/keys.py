@@ -18,6 +18,7 @@ from .terms import Bytes, Condition, Durability, Pairs, comparison, in_bits, pai
 
 T = TypeVar("T")
 COPY_REPLACE, COPY_MOVE = 1, 2
+OMITTED: Any = object()  # the default of an option for which None would be a mistake
 RANGE_BYTES = 65536  # the first buffer of get_range()
 
 
@@ -95,14 +96,17 @@ class Keys(Sorting, Dumping):
         old = self.swap(key, default, condition=Condition.ABSENT)
         return default if old is None else old
 
-    def delete(self, key: Bytes, *, expected: Bytes | None = None, unless: Bytes | None = None) -> bool:
+    def delete(self, key: Bytes, *, expected: Bytes = OMITTED, unless: Bytes = OMITTED) -> bool:
         """Deletes a key, and returns False if it did not. With `expected` it must have that value, with `unless`
         another.
         """
         key = to_bytes(key)
-        if expected is None and unless is None:
+        if expected is OMITTED and unless is OMITTED:
             return self._found(self._change(getattr(self._lib, "del"), key, len(key)))
-        condition, compared = comparison(expected, unless)
+        given = [None if value is OMITTED else value for value in (expected, unless)]
+        if given == [None, None]:
+            raise TypeError("the value to compare with is None: give delete() a value, or leave the option out")
+        condition, compared = comparison(*given)
         return self._took_place(self._change(self._lib.del_if, key, len(key), condition, compared, len(compared)))
 
     def set_when(self, key: Bytes, value: Bytes, accepts: Callable[[bytes | None], object], **options: Any) -> bool:

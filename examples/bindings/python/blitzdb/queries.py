@@ -112,8 +112,9 @@ class Rows(list[tuple[Any, ...]]):
 class Filter:
     """A predicate on keys. where() creates one, and `&`, `|` and `~` combine them."""
 
-    def __init__(self, test: str, *parts: Filter, **members: Any) -> None:
+    def __init__(self, test: str, *parts: Filter, has_none: bool = False, **members: Any) -> None:
         self._test, self._parts, self._members = test, parts, members
+        self._has_none: bool = has_none or any(part._has_none for part in parts)  # an operand was given as None
 
     def __and__(self, other: Filter) -> Filter:
         return self._join("and", other)
@@ -161,10 +162,11 @@ def where(field: str, *, verbatim: bool = False, **test: Datum) -> Filter:
     flags = _flags(FILTER_FLAGS, above="above" in test, below="below" in test, verbatim=verbatim)
     ends = ("above" if "above" in test else "min", "below" if "below" in test else "max")
     names = {"range": ends, "within": ("near", "within"), "fuzzy": ("fuzzy", "edits")}.get(kind, (kind, ""))
+    has_none = None in test.values()
     value, upper = (_datum(test.pop(name, None)) for name in names)
     if test:
         raise TypeError(f"where() cannot take {', '.join(test)} here. {where.__doc__}")
-    return Filter(kind, flags=flags, field=_name(field), value=value, upper=upper)
+    return Filter(kind, has_none=has_none, flags=flags, field=_name(field), value=value, upper=upper)
 
 
 def _flags(table: dict[str, int], **given: object) -> int:
@@ -290,6 +292,8 @@ class Queries(Place):
         """Deletes the keys of an index that pass a filter, or all of them with None, one by one. Returns their number."""
         if where is not None and not isinstance(where, Filter):
             raise TypeError("delete_where() takes a Filter or None")
+        if where is not None and where._has_none:  # An open end would delete too much.
+            raise TypeError("an operand of the filter is None: give delete_where() a value for it, or leave it out")
         detail, count = lib.ErrorDetail(), ctypes.c_uint64()
         chosen = None if where is None else ctypes.pointer(where._encode())
         query = lib.Query(ctypes.sizeof(lib.Query), _name(index), chosen, error=ctypes.pointer(detail))

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 from .core import ThreadState
 from .database import Database
 from .errors import INVALID, OK, ClosedError, InvalidError
-from .keys import Keys
+from .keys import OMITTED, Keys
 from .library import Key, SectionOptions
 from .terms import Bytes, Condition, in_bits, set_options, to_bytes
 from .waits import Waits
@@ -72,7 +72,7 @@ class Batch(_OnKeys):
         options = set_options(ttl_ms, expire_at_ms, keep_ttl, condition, expected, unless=unless)
         self._change(self._lib.batch_set, key, len(key), value, len(value), options)
 
-    def delete(self, key: Bytes, *, expected: Bytes | None = None, unless: Bytes | None = None) -> None:  # type: ignore[override]
+    def delete(self, key: Bytes, *, expected: Bytes = OMITTED, unless: Bytes = OMITTED) -> None:  # type: ignore[override]
         """Deletes a key; an absent one is no error. A comparison that is false fails the batch."""
         super().delete(key, expected=expected, unless=unless)
 
