@@ -356,6 +356,20 @@ inline std::vector<blitzdb_key> keys_of(std::initializer_list<std::string_view> 
     return list;
 }
 
+/** Returns a range whose items outlive a loop: the range itself, or a copy if it generates temporaries. */
+template <typename Range> decltype(auto) stable(const Range &items) {
+    using std::begin;
+    using item = decltype(*begin(items));
+    if constexpr (std::is_reference_v<item>) {
+        return items;
+    } else {
+        std::vector<std::remove_cv_t<item>> copy;
+        for (auto &&one : items)
+            copy.push_back(std::move(one));
+        return copy;
+    }
+}
+
 template <typename T> result<T> given(blitzdbpp::status done, T value) {
     if (!done.ok())
         return done;

@@ -446,7 +446,8 @@ class hash : public collection<BLITZDB_TYPE_HASH, detail::field> {
     template <typename Pairs = std::initializer_list<std::pair<std::string_view, std::string_view>>>
     result<outcome> mset(const Pairs &pairs, unsigned flags = 0, std::int64_t expire_at_ms = 0) {
         std::vector<blitzdb_element> elements;
-        for (const auto &[field, value] : pairs)
+        const auto &kept = detail::stable(pairs);
+        for (const auto &[field, value] : kept)
             elements.push_back({field.data(), field.size(), value.data(), value.size(), 0, expire_at_ms});
         return put(elements, flags);
     }
@@ -455,7 +456,8 @@ class hash : public collection<BLITZDB_TYPE_HASH, detail::field> {
     template <typename Pairs = std::initializer_list<std::pair<std::string_view, std::string_view>>>
     result<outcome> set_and_expire(const Pairs &pairs, milliseconds ttl, unsigned flags = 0) {
         std::vector<blitzdb_element> elements;
-        for (const auto &[field, value] : pairs)
+        const auto &kept = detail::stable(pairs);
+        for (const auto &[field, value] : kept)
             elements.push_back({field.data(), field.size(), value.data(), value.size(), 0, 0});
         return ask<outcome>(blitzdb_hash_set_and_expire, elements.size(), elements.data(), flags, ttl.count(),
                             unsigned{BLITZDB_EXPIRE_FROM_NOW});
@@ -555,7 +557,8 @@ class sorted_set : public collection<BLITZDB_TYPE_SORTED_SET, detail::member> {
     template <typename Pairs = std::initializer_list<std::pair<std::string_view, double>>>
     result<outcome> mset(const Pairs &pairs, unsigned flags = 0) {
         std::vector<blitzdb_element> elements;
-        for (const auto &[member, score] : pairs)
+        const auto &kept = detail::stable(pairs);
+        for (const auto &[member, score] : kept)
             elements.push_back({member.data(), member.size(), nullptr, 0, score, 0});
         return put(elements, flags);
     }

@@ -68,7 +68,8 @@ class geo : collection<BLITZDB_TYPE_SORTED_SET, std::string> {
     template <typename Pairs = std::initializer_list<std::pair<std::string_view, point>>>
     result<outcome> mset(const Pairs &pairs, unsigned flags = 0) {
         std::vector<blitzdb_geo_member> members;
-        for (const auto &[name, position] : pairs)
+        const auto &kept = detail::stable(pairs);
+        for (const auto &[name, position] : kept)
             members.push_back({name.data(), name.size(), position, 0, 0});
         return ask<outcome>(blitzdb_geo_add, members.size(), members.data(), flags);
     }

@@ -55,7 +55,8 @@ template <typename Pairs = std::initializer_list<std::pair<std::string_view, std
 status set_many(const keyspace &db, const Pairs &pairs, const set_options &how = {}) {
     std::vector<blitzdb_key> keys;
     std::vector<blitzdb_element> values;
-    for (const auto &[key, value] : pairs) {
+    const auto &kept = detail::stable(pairs);
+    for (const auto &[key, value] : kept) {
         keys.push_back({key.data(), key.size(), db.number()});
         values.push_back({value.data(), value.size(), nullptr, 0, 0, 0});
     }

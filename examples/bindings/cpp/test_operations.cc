@@ -322,11 +322,42 @@ static void read_views_fail_and_close() {
     EXPECT_STATUS(read_view::open(moved).status(), BLITZDB_INVALID);
 }
 
+/** Three pairs whose strings end with each step of a loop, as those of std::views::transform do. */
+template <typename Value> struct generated {
+    Value value;
+    char letter = 'a';
+
+    generated begin() const {
+        return *this;
+    }
+    generated end() const {
+        return {value, 'd'};
+    }
+    bool operator!=(const generated &other) const {
+        return letter != other.letter;
+    }
+    void operator++() {
+        letter++;
+    }
+    std::pair<std::string, Value> operator*() const {
+        return {std::string(1, letter), value};
+    }
+};
+
+static void temporary_pairs(keyspace db) {
+    const generated<std::string> pairs{std::string(100, 'v')};
+    EXPECT(set_many(db, pairs).ok() && db.get("a").value_or("") == pairs.value);
+    EXPECT(hash(db, "h").mset(pairs)->added == 3 && *hash(db, "h").get("a") == pairs.value);
+    EXPECT(hash(db, "e").set_and_expire(pairs, 1h)->added == 3);
+    EXPECT(sorted_set(db, "z").mset(generated<double>{1})->added == 3);
+    EXPECT(geo(db, "g").mset(generated<point>{{13, 38}})->added == 3);
+}
+
 int main() {
     for (auto test : {bitmaps, hyperloglogs, places, rarer_string_calls, sort_dump_and_restore, query_text,
                       pops_that_wait, stream_reads, transaction_is_a_keyspace, batch_is_a_keyspace,
                       many_keys_and_predicates, compound_calls, stream_administration, tags_and_deletion,
-                      documents::reads, documents::writes}) {
+                      documents::reads, documents::writes, temporary_pairs}) {
         database db = in_memory();
         test(*db.select(3));
     }
