@@ -78,6 +78,18 @@ class Blocks(unittest.TestCase):
             batch["wanted"] = "2"
         self.assertEqual(list(self.db), [b"wanted"])
 
+    def test_a_block_does_not_repeat_the_changes_of_a_failed_block(self):
+        batch = self.db.batch()
+        with self.assertRaises(blitzdb.ConditionFailedError), batch:
+            batch.check_present("ready")
+            batch.increment("n")
+        self.assertEqual(len(batch), 2)  # commit() can still retry them
+        self.db["ready"] = "1"
+        with batch:
+            batch.check_present("ready")
+            batch.increment("n")
+        self.assertEqual(self.db["n"], b"1")
+
 
 class Exit(unittest.TestCase):
     def run_program(self, program):

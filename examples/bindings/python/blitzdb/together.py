@@ -41,6 +41,7 @@ class Batch(_OnKeys):
         self._lib = db._lib
         self._durability = in_bits(durability, 32)
         self._changes: list[tuple[Any, tuple]] = []
+        self._left_over = 0  # the changes of a block whose commit failed: commit() retries them, a new block drops them
 
     def _change(self, function: Any, *arguments: Any) -> int:
         self._changes.append((function, arguments))
@@ -131,14 +132,18 @@ class Batch(_OnKeys):
             error.failed_index = failed.value  # type: ignore[attr-defined]
             raise error
         self._changes.clear()
+        self._left_over = 0
 
     def __enter__(self) -> Batch:
+        del self._changes[: self._left_over]
+        self._left_over = 0
         return self
 
     def __exit__(self, kind: Any, *_: object) -> None:
         if kind is not None:
             self._changes.clear()
         elif self._changes:
+            self._left_over = len(self._changes)
             self.commit()
 
 
