@@ -10,6 +10,7 @@ import sys
 import tempfile
 import textwrap
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import blitzdb
@@ -68,6 +69,27 @@ class Blocks(unittest.TestCase):
             keyspace = section.keyspace(1)
             self.assertEqual((section.closed, keyspace.closed), (False, False))
         self.assertEqual((section.closed, keyspace.closed, self.db.closed), (True, True, False))
+
+    def test_entering_a_section_again_does_not_revive_its_old_database(self):
+        section = self.db.section()
+        with section as old:
+            fields = old.as_hash("h")
+        with section as new:
+            self.assertEqual((old.closed, new.closed), (True, False))
+            self.assertRaises(blitzdb.ClosedError, fields.update, {"f": "v"})
+
+    def test_two_threads_cannot_be_in_one_section_object(self):
+        section = self.db.section("k", reads=True)
+
+        def read():
+            with section as inside:
+                return inside.get("k")
+
+        with ThreadPoolExecutor() as pool, section as inside:
+            self.assertRaises(blitzdb.InvalidError, pool.submit(read).result)
+            self.assertIsNone(inside.get("k"))
+        self.db["k"] = "v"
+        self.assertEqual(read(), b"v")
 
     def test_an_exception_empties_a_batch(self):
         batch = self.db.batch()

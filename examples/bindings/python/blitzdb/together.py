@@ -192,10 +192,14 @@ class _Step:
             status = function(self._db._handle.pointer, *arguments, byref(pointer))
             if status != OK:
                 raise self._db._error(status)
+            if self._what == "section" and self._state is not None:  # Sections that read do not exclude each other.
+                second, pointer.value = pointer.value, None
+                self._lib.section_end(second, 0)
+                raise InvalidError(INVALID, "INVALID", "another thread is in this section: call section() in each thread")
+            self._state, self._thread, self._pointer = state, thread, pointer
             state.held = self._what
             if isinstance(self._db._local, _SectionLocal):
                 self._db._local.section._inner = self
-            self._state, self._thread, self._pointer = state, thread, pointer
             if self._db._core.closing:
                 self._db._core.wake()
         except BaseException as error:
@@ -288,16 +292,19 @@ class _SectionLocal:
 
     def __init__(self, section: Section) -> None:
         self.section = section
+        self._pointer = section._pointer  # Each `with` block of the section has another one.
         self._own = ThreadState()
 
     @property
     def state(self) -> ThreadState:
+        if self.section._pointer is not self._pointer:
+            raise ClosedError("section")
         self.section._check_open()
         return self._own
 
     @property
     def has_ended(self) -> bool:
-        return self.section._state is None
+        return self.section._state is None or self.section._pointer is not self._pointer
 
 
 class Section(_Step):
