@@ -252,6 +252,21 @@ class ManyKeys(Memory):
             batch.increment(b"a", 10)
         self.assertEqual(self.db[b"a"], b"11")
 
+    def test_popitem_skips_collections_and_keys_that_another_thread_has_taken(self):
+        db, scan = self.db, self.db.scan
+
+        def overtaken(**options):
+            found = list(scan(**options))
+            del db[found[0][0]]
+            return iter(found)
+
+        db.mset({"a": "1", "b": "1"})
+        db.scan = overtaken
+        self.assertEqual((db.popitem()[1], len(db)), (b"1", 0))
+        del db.scan
+        db.as_set("s").add("m")
+        self.assertRaises(KeyError, db.popitem)
+
     def test_batch_is_all_or_nothing(self):
         with self.assertRaises(blitzdb.ConditionFailedError) as caught:
             with self.db.batch() as batch:

@@ -251,6 +251,14 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
             if cursor.value == 0:
                 return
 
+    def popitem(self) -> tuple[bytes, bytes]:
+        """Removes some string atomically, and returns its key and value. Raises KeyError if it finds none."""
+        for key, _ in self.items():
+            value = self.pop(key, None)
+            if value is not None:  # Otherwise the key has expired, or another thread has taken it.
+                return key, value
+        raise KeyError("the keyspace has no strings")
+
     def random_key(self) -> bytes | None:
         """Some key, or None if there is none."""
         return self._fetch(self._lib.random_key)
