@@ -63,9 +63,11 @@ const setOptions = new Structure('blitzdb_set_options');
 /** Holds what a structure points to, which nobody else may hold, until the call; and the last one until the next. */
 const keep = {};
 
-/** Fills the options of a set; there is one structure for all of them. */
-function fillSetOptions(options) {
-  checkOptions(options, SET_OPTIONS);
+/** Fills the options of a set; there is one structure for all of them. A getter may use the database, so call this before put(). */
+function fillSetOptions(given) {
+  checkOptions(given, SET_OPTIONS);
+  const { ttlMs, expireAtMs, keepTtl, condition, expected, unless, durability } = given;
+  const options = { ttlMs, expireAtMs, keepTtl, condition, expected, unless, durability };
   setOptions.clear();
   setOptions.set('condition', numberOf(CONDITIONS, options.condition, 'condition'));
   setOptions.set('durability', numberOf(DURABILITIES, options.durability, 'durability'));
@@ -161,6 +163,7 @@ class Keys extends Values {
   }
 
   set(key, value, options) {
+    const chosen = options === undefined ? null : fillSetOptions(options);
     const { library } = this[PLACE].core;
     const handle = this[PLACE].enter();
     const givenKey = keyScratch.put(key);
@@ -170,17 +173,16 @@ class Keys extends Values {
       if (status !== OK) throw errorOf(this, status);
       return true;
     }
-    const chosen = fillSetOptions(options);
     return tookPlace(this,
       library.set_with(handle, givenKey, keyScratch.size, givenValue, valueScratch.size, chosen));
   }
 
   swap(key, value, options = {}) {
+    fillSetOptions(options);
     const { library } = this[PLACE].core;
     const handle = this[PLACE].enter();
     const givenKey = keyScratch.put(key);
     const givenValue = valueScratch.put(value);
-    fillSetOptions(options);
     keep.old = Buffer.alloc(16);
     const at = address(keep.old);
     setOptions.set('old_value_out', at);

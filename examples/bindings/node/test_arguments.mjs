@@ -31,6 +31,20 @@ onMemory('a Date is the expiry in a transaction, and is refused as options', (db
   same(db.get('k'), 'v');
 });
 
+onMemory('a getter of an option may use the database', (db) => {
+  db.set('ttl', '90000');
+  const options = {
+    condition: 'absent',
+    get ttlMs() {
+      db.set('used', 'yes', { keepTtl: true });
+      return Number(db.get('ttl'));
+    },
+  };
+  db.set('a', '1', options);
+  db.swap('b', '2', options);
+  same([db.set('a', '3', options), ...db.mget(['a', 'b', 'ttl'])], [false, '1', '2', '90000']);
+});
+
 onMemory('a path is text', async (db) => {
   const [before, folder] = [process.cwd(), fs.mkdtempSync(path.join(os.tmpdir(), 'blitzdb-test-'))];
   process.chdir(folder);
