@@ -26,6 +26,13 @@ class Types(Memory):
         self.assertRaises(blitzdb.TooLargeError, bits.set, 1 << 32)
         self.assertRaises(blitzdb.InvalidError, bits.store, "not", "b", "other")
 
+    def test_bytes_are_not_a_list_of_members(self):
+        members = self.db.as_set("s")
+        members.update(["abc", "d"])
+        for operator in (members.__iand__, members.__sub__, members.__or__):
+            self.assertRaises(TypeError, operator, b"abc")
+        self.assertEqual(len(members), 2)
+
     def test_bit_fields(self):
         bits = self.db.as_bitmap("b")
         self.assertEqual((bits.fields(("get", "u8", 0)), "b" in self.db), ([0], False))

@@ -145,9 +145,9 @@ def if_text(item: Any) -> Any:
 
 
 def several(items: Iterable[T]) -> Iterable[T]:
-    """Refuses a single str where a list is needed, because it would be taken for a list of its characters."""
-    if isinstance(items, str):
-        raise TypeError(f"a list is needed here, as in [{items!r:.40}], not a single str")
+    """Refuses a single str or bytes where a list is needed, because it would be taken for a list of its characters."""
+    if isinstance(items, str) or (isinstance(items, (bytes, bytearray)) and items):
+        raise TypeError(f"a list is needed here, as in [{items!r:.40}], not a single {type(items).__name__}")
     return items
 
 
