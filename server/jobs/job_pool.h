@@ -27,7 +27,7 @@
 enum bzs_job_class {
     /* These classes have a reserved thread with normal priority. */
     BZS_JOB_SYNC,          /**< syncs the WAL */
-    BZS_JOB_MAINTENANCE,   /**< writes background snapshots and does the periodic work */
+    BZS_JOB_MAINTENANCE,   /**< starts background snapshots and does the periodic work */
     BZS_JOB_RAFT_LOG,      /**< writes and syncs the Raft log */
     BZS_JOB_RAFT_DATA,     /**< applies Raft entries */
     BZS_JOB_RAFT_SNAPSHOT, /**< writes and closes Raft snapshots */
@@ -37,6 +37,7 @@ enum bzs_job_class {
     BZS_JOB_USERS,         /**< applies changes to the users and scripts of a Raft group */
     /* These classes get threads on demand, with normal priority. */
     BZS_JOB_LOAD,    /**< opens the database */
+    BZS_JOB_SAVE,    /**< writes a background snapshot */
     BZS_JOB_STOP,    /**< prepares the shutdown of a member of a Raft group */
     BZS_JOB_CONSOLE, /**< closes idle console sessions */
     BZS_JOB_BACKUP,  /**< streams a backup to a client; the limit is ::BZS_JOB_BACKUPS_MAX */

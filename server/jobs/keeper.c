@@ -178,7 +178,8 @@ static bool save_point_is_due(const struct bzs_keeper *keeper, const blitzdb_sta
     return false;
 }
 
-static void tick(struct bzs_keeper *keeper) {
+/** Save points are checked only if `is_idle`, because a snapshot that ends would outdate the statistics. */
+static void tick(struct bzs_keeper *keeper, bool is_idle) {
     blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
     if (blitzdb_stats(*keeper->context.db, &stats) != BLITZDB_OK)
         return;
@@ -186,7 +187,7 @@ static void tick(struct bzs_keeper *keeper) {
     if (stats.snapshots != keeper->snapshots_seen)
         keeper->saved_ms = now_ms();
     keeper->snapshots_seen = stats.snapshots;
-    if (keeper->context.config->group.address == NULL && save_point_is_due(keeper, &stats))
+    if (is_idle && keeper->context.config->group.address == NULL && save_point_is_due(keeper, &stats))
         (void)bzs_keeper_request_snapshot(keeper, BZS_SAVE_SNAPSHOT, false);
 }
 
@@ -209,19 +210,31 @@ static void save_as_requested(struct bzs_keeper *keeper) {
         keeper->failed_ms = now_ms();
 }
 
+static void run_save(struct bzs_job *job) {
+    struct bzs_keeper *keeper = BZS_LINK_OWNER(job, struct bzs_keeper, save_job);
+    pthread_mutex_lock(&keeper->mutex);
+    if (may_begin(keeper))
+        save_as_requested(keeper);
+    pthread_mutex_unlock(&keeper->mutex);
+    schedule(keeper, BUSY_MS);
+}
+
 static void run(struct bzs_job *job) {
     struct bzs_keeper *keeper = BZS_LINK_OWNER(job, struct bzs_keeper, job);
     pthread_mutex_lock(&keeper->mutex);
-    if (may_begin(keeper) && !is_running(keeper))
-        save_as_requested(keeper);
-    bool waits_for_library = may_begin(keeper);
+    if (may_begin(keeper) && !is_running(keeper) &&
+        !bzs_job_pool_submit(keeper->context.jobs, BZS_JOB_SAVE, &keeper->save_job))
+        save_as_requested(keeper); /* No thread could be created. */
+    bool is_waiting = may_begin(keeper);
+    bool is_idle = kinds_in_progress(keeper) == 0;
     pthread_mutex_unlock(&keeper->mutex);
-    tick(keeper);
-    schedule(keeper, waits_for_library ? BUSY_MS : TICK_MS);
+    tick(keeper, is_idle);
+    schedule(keeper, is_waiting ? BUSY_MS : TICK_MS);
 }
 
 void bzs_keeper_init(struct bzs_keeper *keeper, const struct bzs_keeper_context *context) {
     *keeper = (struct bzs_keeper){.context = *context, .job.run = run, .saved_ms = now_ms()};
+    keeper->save_job.run = run_save;
     bzs_timed_wait_init(&keeper->saved);
     pthread_mutex_init(&keeper->mutex, NULL);
     pthread_mutex_init(&keeper->force_mutex, NULL);
@@ -240,6 +253,7 @@ void bzs_keeper_stop(struct bzs_keeper *keeper) {
         wait_for_snapshot(keeper);
     }
     pthread_mutex_unlock(&keeper->mutex);
+    bzs_job_pool_stop(keeper->context.jobs, BZS_JOB_SAVE);
     bzs_job_pool_stop(keeper->context.jobs, BZS_JOB_MAINTENANCE);
 }
 

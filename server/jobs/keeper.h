@@ -60,6 +60,7 @@ struct bzs_save_status {
 struct bzs_keeper {
     struct bzs_keeper_context context; /**< constant after initialization */
     struct bzs_job job;
+    struct bzs_job save_job; /**< writes the snapshots, so that the periodic work continues meanwhile */
 
     pthread_mutex_t force_mutex; /**< serializes bzs_keeper_snapshot_next(); taken before `mutex` */
     pthread_mutex_t mutex;
@@ -76,8 +77,10 @@ struct bzs_keeper {
 
     /* Only the job uses these fields. */
     uint64_t snapshots_seen;
-    int64_t failed_ms, saved_ms; /**< on the monotonic clock */
+    int64_t saved_ms; /**< on the monotonic clock */
 
+    /** When the last background snapshot failed, on the monotonic clock. */
+    _Atomic int64_t failed_ms;
     _Atomic bool has_failed; /**< The last snapshot has failed, not counting snapshots that were canceled. */
 };
 

@@ -102,6 +102,22 @@ def scheduling(options):
             same(fields(client, "rdb_saves", "aof_rewrites"), ["2", "1"])
 
 
+def periodic_work(options):
+    """The server keeps measuring its load and its memory during a background snapshot."""
+    with stopped_at_end(GatedServer(options.server, options.gate, "no", *SNAPSHOTS_ONLY)) as server:
+        client = Client(server)
+        server.shut()
+        client.ask("BGSAVE")
+        await_stalled_snapshot(server)
+        try:
+            before = int(client.info("memory")["used_memory_rss"])
+            client.ask("SET", "k", os.urandom(32 << 20))
+            until(lambda: int(client.info("memory")["used_memory_rss"]) > before + (16 << 20), "the memory is measured")
+            until(lambda: client.info("stats")["instantaneous_ops_per_sec"] != "0", "the load is measured")
+        finally:
+            server.open()
+
+
 def failures(options):
     """The status is `err` by the time a failed snapshot is no longer in progress."""
     with stopped_at_end(GatedServer(options.server, options.gate, "no", *SNAPSHOTS_ONLY)) as server:
@@ -170,7 +186,7 @@ def main():
     parser.add_argument("--group", type=int, default=1)
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
-    cases = [polling, transactions, scheduling, failures, flushall_saves, flushall_during_a_snapshot,
+    cases = [polling, transactions, scheduling, periodic_work, failures, flushall_saves, flushall_during_a_snapshot,
              flushall_cannot_save] + [polling_in_a_group] * options.group
     for case in cases:
         if not options.cases or case.__name__ in options.cases:
