@@ -97,6 +97,17 @@ static void wait_for_loader(struct bzs_embedded *embedded, const struct bzs_embe
     }
 }
 
+/** Offers no database above the last one with keys, because the directory's server may not have it. */
+static void hide_unused_databases(struct bzs_embedded *embedded) {
+    blitzdb *db = embedded->instance.server->loader.db, *last;
+    unsigned count = blitzdb_keyspace_count(db);
+    uint64_t keys, expiring;
+    while (count > BLITZDB_KEYSPACES && blitzdb_keyspace(db, count - 1, &last) == BLITZDB_OK &&
+           blitzdb_count(last, &keys, &expiring) == BLITZDB_OK && keys == 0)
+        count--;
+    embedded->config.databases = count;
+}
+
 /** Starts the threads and takes the database over. */
 static blitzdb_status start(struct bzs_embedded *embedded, const struct bzs_embedded_settings *settings,
                             char error_out[BZS_EMBEDDED_ERROR_SIZE]) {
@@ -106,6 +117,8 @@ static blitzdb_status start(struct bzs_embedded *embedded, const struct bzs_embe
         return BLITZDB_NO_MEMORY;
     wait_for_loader(embedded, settings);
     blitzdb_status status = bzs_instance_attach(&embedded->instance);
+    if (status == BLITZDB_OK && settings->writes)
+        hide_unused_databases(embedded);
     const char *reason = embedded->instance.server->loader.error.text;
     snprintf(error_out, BZS_EMBEDDED_ERROR_SIZE, "%s",
              *reason != '\0' ? reason : blitzdb_status_text(status));

@@ -18,7 +18,7 @@
 struct bzs_embedded_settings {
     const char *dir; /**< must hold a database */
     bool writes;     /**< false: no file of the directory changes, and commands that write are refused */
-    bool has_all_databases; /**< selects the greatest number of databases instead of the default */
+    bool has_all_databases; /**< opens all databases; `writes` offers them up to the last one with keys */
     /** Told every 100 ms of loading how far it is; true cancels it. May be NULL. */
     bool (*progress)(void *user, double percent);
     void *user;

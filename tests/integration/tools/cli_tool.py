@@ -391,6 +391,11 @@ def check_direct_databases(program, cli_program):
         Cli(cli_program, "-p", str(server.port)).run("-n", 40, "set", "high", "value")
         server.signal(signal.SIGTERM)
         expect(data.run("-n", 40, "get", "high") == "value\n", data.error)
+        for command in ("select 41", "move high 1000", "copy high copy db 1000", "swapdb 40 1000"):
+            expect("out of range" in data.run("--write", "-n", 40, *command.split()), command + " is refused")
+        data.run("--write", "-n", 1000, "set", "higher", "value", status=FAILED)
+        expect(data.run("--write", "-n", 40, "set", "high", "new") == "OK\n", data.error)
+        server.start()
 
 
 def check_estimate_without_rights(cli):
