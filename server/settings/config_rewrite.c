@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/line_reader.h"
+#include "base/words.h"
 #include "settings/config_place.h"
 #include "settings/whole_file.h"
 
@@ -102,9 +103,14 @@ static const struct bzs_setting *setting_of(struct rewriting *rewriting, const s
     return setting != NULL && setting->kind == BZS_SECRET_HASH ? bzs_setting_find("requirepass") : setting;
 }
 
+/** Compares the first word of a line. The word may be quoted, as it may be when the file is read. */
 static bool begins_with(const struct bzs_line *line, const char *word) {
     struct bzs_slice rest = bzs_line_text(line), first;
-    return bzs_slice_next_word(&rest, &first) && bzs_slice_is(first, word);
+    char copy[64], *cursor = copy;
+    if (!bzs_slice_next_word(&rest, &first) || first.size > sizeof(copy))
+        return false;
+    memcpy(copy, first.data, first.size);
+    return bzs_words_next(&cursor, copy + first.size, &first) == BZS_WORDS_WORD && bzs_slice_is(first, word);
 }
 
 /** Notes the last line of each setting. Returns false if a line is refused. */

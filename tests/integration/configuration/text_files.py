@@ -79,6 +79,15 @@ def case_configuration(place):
         expect_refusal(str(place.admin.ask("CONFIG", "REWRITE")), "conf", number, reason)
 
 
+def case_quoted_directives(place):
+    write(place, "inner", b"timeout 600\n")
+    admin = place.start("timeout 700\n'include' inner\n" + '"user" gone on\n')
+    must(admin, "CONFIG SET timeout 800", "ACL DELUSER gone", "CONFIG REWRITE")
+    place.restart()
+    check(place.admin, "ACL USERS", [b"default"])
+    check(place.admin, "CONFIG GET timeout", [b"timeout", b"800"])
+
+
 def case_commands(place):
     lines = ["DEL list", 'RPUSH list "a\rb"', "RPUSH list c"]
     admin = place.start()
