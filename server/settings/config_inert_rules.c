@@ -167,7 +167,8 @@ static const struct {
     {"socket-mark-id", check_socket_mark},
 };
 
-bool bzs_config_check_inert(struct bzs_config *config, const struct bzs_config_place *otherwise) {
+bool bzs_config_check_inert(struct bzs_config *config, const struct bzs_config *source,
+                            const struct bzs_config_place *otherwise) {
     struct context context = {config, .is_member = config->group.address != NULL};
     if (context.is_member) {
         struct bzs_announced announced;
@@ -178,7 +179,9 @@ bool bzs_config_check_inert(struct bzs_config *config, const struct bzs_config_p
     for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
         const struct bzs_inert *setting = bzs_inert_find(rules[i].name);
         const struct bzs_inert_use *use = &config->inert[setting - bzs_inert_settings];
-        const char *why = use->value != NULL ? rules[i].check(&context, use->value) : NULL;
+        const char *value = source->inert[setting - bzs_inert_settings].value;
+        const bool applies = use->value != NULL && value != NULL && strcmp(use->value, value) == 0;
+        const char *why = applies ? rules[i].check(&context, use->value) : NULL;
         if (why == NULL)
             continue;
         const struct bzs_config_place place = {.source = use->said_at, .error = otherwise->error};

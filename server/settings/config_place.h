@@ -92,8 +92,12 @@ bool bzs_config_complete(struct bzs_config *config, const struct bzs_config_plac
 /** Completes and validates the settings `group*`. */
 bool bzs_config_complete_group(struct bzs_config *config, const struct bzs_config_place *place);
 
-/** Validates the settings without effect. It needs the completed `group-address` and `appendonly`. */
-bool bzs_config_check_inert(struct bzs_config *config, const struct bzs_config_place *otherwise);
+/**
+ * Validates the settings without effect. It needs the completed `group-address` and `appendonly`. It checks
+ * only the values that `source` has too, which is either `config` or its file as it is now.
+ */
+bool bzs_config_check_inert(struct bzs_config *config, const struct bzs_config *source,
+                            const struct bzs_config_place *otherwise);
 
 /** Sets what a line says. */
 bool bzs_config_apply(struct bzs_config *config, const struct bzs_config_place *place,

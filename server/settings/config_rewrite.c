@@ -200,6 +200,8 @@ static bool replace(struct rewriting *rewriting, const char *name) {
         return bzs_config_refuse(rewriting->place,
                                  "a member with passwords or users does not start without 'group-secret'; "
                                  "set the same one on all members first");
+    if (!bzs_config_check_inert(rewriting->config, &rewriting->file, rewriting->place))
+        return false; /* The next start would fail. */
     int error = bzs_whole_file_replace(name, put_all, rewriting);
     return error == 0 || bzs_config_refuse(rewriting->place, "%s", strerror(error));
 }

@@ -94,7 +94,7 @@ bool bzs_config_complete(struct bzs_config *config, const struct bzs_config_plac
         return false;
     if (config->dir != NULL && !config->appendonly_was_set)
         config->appendonly = 1;
-    if (!bzs_config_check_inert(config, place))
+    if (!bzs_config_check_inert(config, config, place))
         return false;
     if (config->dir != NULL && !config->appendonly && !config->save_was_set) {
         const struct bzs_config_line line = {7, {"save", "3600", "1", "300", "100", "60", "10000"}};

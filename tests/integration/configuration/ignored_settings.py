@@ -18,6 +18,7 @@ import tempfile
 from pathlib import Path
 
 sys.dont_write_bytecode = True
+from group_process import Group, Member, ask_all  # noqa: E402
 from server_process import TIMEOUT_S, ServerProcess, free_port, stopped_at_end  # noqa: E402
 from wire import Failure, client_of, expect  # noqa: E402
 
@@ -175,6 +176,23 @@ def case_running_server(options):
             expect(client.ask("CONFIG", "SET", "bind-source-addr", "") == b"OK", "0.1.1 accepted the default")
             for line in (*REFUSED, *REFUSED_ON_MEMBER, "bind-source-addr 127.0.0.1"):
                 expect(isinstance(client.ask("CONFIG", "SET", *line.split()[:2]), Failure), line)
+
+
+def case_rewrite(options):
+    """CONFIG REWRITE saves no endpoint that an ignored setting contradicts, because the next start would fail."""
+    class MemberWithFile(Member):
+        def command(self):
+            Path(self.folder, "conf").write_text("replica-announce-ip 127.0.0.1\n")
+            return [self.program, self.folder + "/conf", *super().command()[1:]]
+
+    if not options.groups:
+        return
+    with Group(options.server, size=1, member=MemberWithFile) as group:
+        client = group.leader().client()
+        ask_all(client, [("CONFIG", "REWRITE"), ("CONFIG", "SET", "cluster-announce-ip", "127.0.0.2")])
+        expect("conf:1: 'replica-announce-ip" in str(client.ask("CONFIG", "REWRITE")), "the refusal names the line")
+        Path(group.members[0].folder, "conf").write_text("")
+        ask_all(client, [("CONFIG", "REWRITE")])
 
 
 def case_shutdown_on_signal(options):
