@@ -135,6 +135,7 @@ struct bzs_pending_snapshot {
     bool is_error_fatal;
     uint64_t begin, end; /**< The database positions at which the writing began and ended. */
     uint64_t writes;     /**< The database's write count when the snapshot began. */
+    int64_t begin_ms;    /**< When the member began to write or fetch the snapshot. */
 
     _Atomic bool is_canceled;
     bool is_fetched; /**< The snapshot comes from the leader. */

@@ -59,6 +59,7 @@ static void note_saved(struct bzs_member *member) {
     member->view.snapshots++;
     member->view.snapshot_writes = member->pending.writes;
     member->view.snapshot_unix_ms = env->now_ms(env->user);
+    member->view.snapshot_took_ms = member->now_ms - member->pending.begin_ms;
 }
 
 bool bzs_pending_snapshot_adopt(struct bzs_member *member) {
@@ -206,6 +207,7 @@ static void begin_if_due(struct bzs_member *member) {
     member->pending.index = index;
     member->pending.is_canceled = false;
     member->pending.is_fetched = false;
+    member->pending.begin_ms = member->now_ms;
     bzs_pending_snapshot_begin_work(member, has_changed ? BZS_PENDING_WRITING : BZS_PENDING_COUNTING);
 }
 

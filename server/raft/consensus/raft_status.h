@@ -79,6 +79,8 @@ struct bzs_group_view {
     uint64_t snapshots, reloads; /**< Both are counted since the member started. */
     uint64_t snapshot_writes;    /**< The database's write count when the last snapshot began. */
     int64_t snapshot_unix_ms;    /**< When the last snapshot was written, or 0 if none was since the start. */
+    int64_t snapshot_took_ms;    /**< How long the last snapshot took. */
+    int64_t saving_ms;           /**< How long the snapshot in progress has taken so far. */
     /** A follower has every write that the leader had acknowledged by this time. */
     int64_t current_ms;
     /** The duration of the last sync of the Raft log, or of the running sync if that is longer. */

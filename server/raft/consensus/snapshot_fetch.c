@@ -52,6 +52,7 @@ static void begin_fetch(struct bzs_member *member, const struct bzs_raft_message
     bzs_member_say(member, false, "fetching a Raft snapshot of %.1f MiB from %s",
                    (double)install->size / (1 << 20), install->address);
     pending->is_fetched = true;
+    pending->begin_ms = member->now_ms;
     pending->is_canceled = false;
     pending->install = *install;
     pending->received_end = pending->received.size = pending->batch_chunks = 0;

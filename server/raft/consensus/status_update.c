@@ -141,6 +141,7 @@ static unsigned describe(struct bzs_member *member) {
     bool is_pending = stage >= BZS_PENDING_COUNTING && stage <= BZS_PENDING_PUBLISHING;
     view->is_loading = member->fsm.is_loading || (is_pending && member->pending.is_fetched);
     view->is_saving = member->wants_snapshot || (is_pending && !member->pending.is_fetched);
+    view->saving_ms = is_pending ? member->now_ms - member->pending.begin_ms : 0;
     return describe_peers(member) |
            (view->leader_id != leader_before || view->is_removed != was_removed ? OTHER : 0);
 }

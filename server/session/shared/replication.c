@@ -215,6 +215,8 @@ static void describe_member(struct bzs_raft_status *raft_status, blitzdb_stats_i
     stats->changes_since_snapshot =
         stats->writes > view.snapshot_writes ? stats->writes - view.snapshot_writes : 0;
     stats->last_snapshot_ms = view.snapshot_unix_ms;
+    stats->snapshot_took_ms = (uint64_t)view.saving_ms;
+    stats->last_snapshot_took_ms = (uint64_t)view.snapshot_took_ms;
     stats->last_snapshot_bytes = view.snapshot_bytes;
     stats->last_snapshot_status = view.has_failed_to_save ? BLITZDB_IO : BLITZDB_OK;
     stats->log_enabled = 1;

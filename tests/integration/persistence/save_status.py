@@ -9,6 +9,7 @@ import os
 import signal
 
 from durability_cases import GatedServer
+from gated_member import gated_member
 from group_process import Group, ask_all, until
 from server_process import ServerProcess, stopped_at_end
 from wire import Client, Failure, encode, expect
@@ -70,8 +71,16 @@ def polling(options):
 
 
 def polling_in_a_group(options):
-    with Group(options.server, "--threads", 1, size=1) as group:
-        check_polling(group.leader().client())
+    with Group(options.server, "--threads", 1, size=1, member=gated_member(options.gate)) as group:
+        leader = group.leader()
+        client = leader.client()
+        check_polling(client)
+        client.ask("SET", "k", 2)
+        with leader.syncs_held():
+            client.ask("BGSAVE")
+            until(lambda: int(fields(client, "rdb_current_bgsave_time_sec")[0]) > 0, "the snapshot has taken a second")
+        await_idle(client)
+        expect(int(fields(client, "rdb_last_bgsave_time_sec")[0]) > 0, "INFO reports how long the snapshot took")
 
 
 def transactions(options):
