@@ -162,7 +162,7 @@ def where(field: str, *, verbatim: bool = False, **test: Datum) -> Filter:
     flags = _flags(FILTER_FLAGS, above="above" in test, below="below" in test, verbatim=verbatim)
     ends = ("above" if "above" in test else "min", "below" if "below" in test else "max")
     names = {"range": ends, "within": ("near", "within"), "fuzzy": ("fuzzy", "edits")}.get(kind, (kind, ""))
-    has_none = None in test.values()
+    has_none = any(operand is None for operand in test.values())
     value, upper = (_datum(test.pop(name, None)) for name in names)
     if test:
         raise TypeError(f"where() cannot take {', '.join(test)} here. {where.__doc__}")
