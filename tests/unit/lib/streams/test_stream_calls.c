@@ -414,7 +414,8 @@ Test(stream, a_poll_of_many_streams_skips_only_idle_ones) {
     for (int i = 0; i < POLLED; i++)
         cr_assert_eq(cursors[i].count, i == POLLED - 1);
 
-    const blitzdb_section_options reads = {.struct_size = sizeof reads, .kind = BLITZDB_SECTION_READS};
+    const blitzdb_section_options reads = {
+        .struct_size = sizeof reads, .kind = BLITZDB_SECTION_READS, .whole = 1};
     blitzdb_section *section;
     blitzdb *inside;
     OK(blitzdb_section_begin(db, &reads, &section));
