@@ -3,14 +3,14 @@
 #include "pages/tree_bulk.h"
 
 enum { HASH_SIZE = 4, SEPARATOR_AT = HASH_SIZE + 8 + 1 };
-/* Names are cut at multiples of CHUNK bytes, so that few insertions have to lengthen a separator. */
+/* Names are truncated at multiples of CHUNK bytes, so that few insertions have to lengthen a separator. */
 enum { CHUNK = 16 };
 /* The byte before a separator has this flag, and the number of omitted chunks. */
 enum { IS_WHOLE_NAME = 0x80, SAMPLE_MAX = (IS_WHOLE_NAME - 1) * CHUNK };
 /* A separator up to this size omits nothing, because that would save too little to look up the sample. */
 enum { SHORT_NAME_MAX = 40 };
-/* A whole name spares ZSCORE and ZSCAN a search, so a name is cut only if its copy would need a blob. */
-enum { UNCUT_NAME_MAX = BZD_BLOB_MARK - 1 - SEPARATOR_AT };
+/* A whole name spares ZSCORE and ZSCAN a search, so only a name that needs a blob is truncated. */
+enum { WHOLE_NAME_MAX = BZD_BLOB_MARK - 1 - SEPARATOR_AT };
 
 /* These two scores are not numbers. They sort before and after those of all members. */
 #define BEFORE_ALL_BITS UINT64_MAX
@@ -95,7 +95,7 @@ static size_t common_size(struct bzd_slice name, struct bzd_slice other) {
 }
 
 uint32_t bzd_name_index_separator_size(struct bzd_slice name, struct bzd_slice neighbour) {
-    const size_t size = name.size > UNCUT_NAME_MAX ? common_size(name, neighbour) + CHUNK : name.size;
+    const size_t size = name.size > WHOLE_NAME_MAX ? common_size(name, neighbour) + CHUNK : name.size;
     return (uint32_t)(size + CHUNK / 2 < name.size ? size : name.size);
 }
 
@@ -247,10 +247,11 @@ blitzdb_status bzd_name_index_prepare_insert(struct bzd_tree *trees, const struc
     const struct member next = member_of(bzd_place_item(place));
     if (next.bits != member.bits)
         return BLITZDB_OK;
-    /* Otherwise, each of many members that come in descending order would need a second write. */
+    /* A first member needs no separator, but in descending order the next insertion would add one. */
     raise_to(separator_size, needed_size(member, next));
     const struct bzd_index_item_sizes sizes = {.separator = needed_size(next, member)};
     struct bzd_found found;
+    /* The first two tests prove without a lookup that the next member's separator is long enough. */
     if (is_name_indexed(place) || needed_size(next, previous) >= sizes.separator ||
         !bzd_name_index_find_item(trees, place, &found) ||
         bzd_name_index_sizes(&found).separator >= sizes.separator)
@@ -260,9 +261,8 @@ blitzdb_status bzd_name_index_prepare_insert(struct bzd_tree *trees, const struc
 
 blitzdb_status bzd_name_index_cut(struct bzd_tree *trees, struct bzd_place *place, uint64_t rank,
                                   uint64_t count) {
-    enum {
-        SCANNED_SHARE = 10
-    }; /* For a tenth of the members, scanning the index is faster than looking each up. */
+    /* For a tenth of the members, scanning the index is faster than looking each up. */
+    enum { SCANNED_SHARE = 10 };
     if (count > BZD_NAME_INDEX_FEW &&
         count >= bzd_tree_count(place->heap, trees[MEMBERS].root) / SCANNED_SHARE) {
         struct member_range range = {.trees = trees, .previous = previous_member(place)};

@@ -5,7 +5,8 @@
  * A string is stored in its entry. Every other type is one or two trees (pages/place.h), and its descriptor
  * says how its elements are encoded as items of those trees. Saving, loading, copying, freeing and measuring
  * follow from that, and are the same for all types; see value.h. To add a type, write a file like
- * type_list.c, add a number to `blitzdb/types.h`, and add a line to the table in value.c.
+ * type_list.c, add a number to `blitzdb/types.h`, and add a line to the table in value.c. The calls on the
+ * type belong in collections/.
  */
 #ifndef BZD_TYPE_H
 #define BZD_TYPE_H

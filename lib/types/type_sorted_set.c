@@ -164,8 +164,7 @@ static blitzdb_status put(struct bzd_tree *trees, struct member member, struct b
     struct bzd_index_item_sizes sizes = {0};
     if (found->is_there && bzd_tree_own(&trees[MEMBERS], old) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
-    /* A short name stays in the index, so that its item keeps its size and the next tie need not rewrite it.
-     */
+    /* Keeping a name in the index spares a change of size now, and a rewrite at the next tie. */
     if (has_index && found->is_there && (old_item_out != NULL || member.name.size <= KEPT_NAME_MAX))
         sizes = bzd_name_index_sizes(found);
     (void)seek(&place, trees, member);
@@ -309,9 +308,9 @@ static struct bzd_item member_at(const void *user, size_t index, uint8_t scratch
 }
 
 /**
- * Finds the place for the new member at `index`, and returns how many new members can be inserted there in a
- * row, or 0 if there is no memory. A row ends before the next existing score. So a new member that ties with
- * an existing neighbour always starts a row.
+ * Finds the place for the new member at `index`, and returns the length of the run of new members that belong
+ * there, or 0 if there is no memory. A run ends before the next existing score, so a new member that ties
+ * with an existing neighbour always starts a run.
  */
 static size_t seek_run(const void *user, size_t index, struct bzd_place *place_out) {
     const struct bzd_load *load = user;

@@ -140,8 +140,7 @@ static inline uint64_t key_of_bytes(struct bzd_slice name) {
     return load_bytes(name.data, name.size) << 8 << 8 * (7 - name.size);
 }
 
-/** Returns the sort key of an item. Of the names with an id, only that of an entry can be shorter than the
- * key. */
+/** Returns the sort key of an item. After an entry's name of seven bytes, it masks out the value. */
 static uint64_t key_of(const struct bzd_heap *heap, struct bzd_slice item) {
     const uint8_t *at = item.data;
     (void)heap;

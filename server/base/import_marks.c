@@ -26,7 +26,7 @@ bool bzs_import_is_unfinished(blitzdb *db) {
     return has_attachment(db, BLITZDB_ATTACHMENT_KEEP_EXPIRED);
 }
 
-blitzdb_status bzs_import_forget_progress(blitzdb *db) {
+blitzdb_status bzs_import_note_flush(blitzdb *db) {
     blitzdb_status status = BLITZDB_OK;
     if (bzs_import_is_unfinished(db))
         status = blitzdb_attachment_set(db, BZS_IMPORT_STATE_ATTACHMENT, NULL, 0);

@@ -24,7 +24,7 @@ bool bzs_import_is_unfinished(blitzdb *db);
  * Erases the progress of an unfinished `import --follow`, so that the import starts again. Call it before the
  * imported keys are flushed or their keyspace is swapped. For any other import, it records the flush.
  */
-blitzdb_status bzs_import_forget_progress(blitzdb *db);
+blitzdb_status bzs_import_note_flush(blitzdb *db);
 /** Returns true if a keyspace was flushed or swapped since the last bzs_import_mark_partial(). */
 bool bzs_import_was_flushed(blitzdb *db);
 /**

@@ -178,7 +178,7 @@ static bool save_point_is_due(const struct bzs_keeper *keeper, const blitzdb_sta
     return false;
 }
 
-/** Save points are checked only if `is_idle`, because a snapshot that ends would outdate the statistics. */
+/** Save points are checked only if `is_idle`. Otherwise a snapshot that is ending might be repeated. */
 static void tick(struct bzs_keeper *keeper, bool is_idle) {
     blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
     if (blitzdb_stats(*keeper->context.db, &stats) != BLITZDB_OK)

@@ -75,7 +75,7 @@ struct bzs_keeper {
     int64_t last_snapshot_before_ms;
     bool stopping;
 
-    /* Only the job uses these fields. */
+    /* Only the periodic job uses these fields. */
     uint64_t snapshots_seen;
     int64_t saved_ms; /**< on the monotonic clock */
 

@@ -18,7 +18,8 @@
 struct bzs_embedded_settings {
     const char *dir; /**< must hold a database */
     bool writes;     /**< false: no file of the directory changes, and commands that write are refused */
-    bool has_all_databases; /**< opens all databases; `writes` offers them up to the last one with keys */
+    /** Opens the greatest number of databases. With `writes`, those above the last used one are hidden. */
+    bool has_all_databases;
     /** Told every 100 ms of loading how far it is; true cancels it. May be NULL. */
     bool (*progress)(void *user, double percent);
     void *user;

@@ -93,8 +93,9 @@ bool bzs_config_complete(struct bzs_config *config, const struct bzs_config_plac
 bool bzs_config_complete_group(struct bzs_config *config, const struct bzs_config_place *place);
 
 /**
- * Validates the settings without effect. It needs the completed `group-address` and `appendonly`. It checks
- * only the values that `source` has too, which is either `config` or its file as it is now.
+ * Validates the settings without effect. It needs the completed `group-address` and `appendonly`. It skips
+ * values that `source` lacks. The startup passes `config`, and CONFIG REWRITE passes the settings of the
+ * file.
  */
 bool bzs_config_check_inert(struct bzs_config *config, const struct bzs_config *source,
                             const struct bzs_config_place *otherwise);

@@ -66,7 +66,7 @@ static blitzdb_status flush_with_indexes(struct bzs_call *call, const void *user
     const uint32_t flags = *(const uint32_t *)user;
     if (call->session->worker->replay_ms != 0)
         return blitzdb_flush(call->db, flags);
-    blitzdb_status status = bzs_import_forget_progress(call->db);
+    blitzdb_status status = bzs_import_note_flush(call->db);
     if (status == BLITZDB_OK)
         status = (flags & BLITZDB_FLUSH_ALL) != 0 ? drop_all_indexes(call->db) : drop_indexes(call->db);
     return status == BLITZDB_OK ? blitzdb_flush(call->db, flags) : status;
@@ -151,7 +151,7 @@ static void run_swapdb(struct bzs_call *call) {
         return;
     }
     const bool disturbs_import = first != second && call->session->worker->replay_ms == 0;
-    if ((!disturbs_import || bzs_data_succeeded(call, bzs_import_forget_progress(call->db))) &&
+    if ((!disturbs_import || bzs_data_succeeded(call, bzs_import_note_flush(call->db))) &&
         bzs_data_succeeded(call, blitzdb_swap_keyspaces(call->db, (unsigned)first, (unsigned)second)))
         bzs_reply_simple(call->reply, "OK");
 }
