@@ -10,7 +10,7 @@ from typing import Any, Callable, Iterator
 from .model import Command, Fill, Step, Workload
 
 LONG = "x" * 400  # An element of this size is stored outside its page.
-URL = "https://shop.example/garden/furniture/tables/folding?colour=green&material=wood&page="
+URL = "https://example.org/gardens/furniture/tables/folding?colour=green&material=wood&page="
 VALUE = "v" * 32
 # The settings for commands that take long or move many bytes.
 HEAVY: dict[str, Any] = {"pipeline": 2, "clients": 2}
