@@ -143,7 +143,7 @@ static void end_puts(struct bzd_editing *editing, struct bzd_puts *puts, bool is
     struct bzd_value *value = &editing->value;
     const struct bzd_buffer *edits = is_undone ? &editing->taken : &puts->deferred;
     (void)bzd_value_apply(value, bzd_slice_of(edits->data, edits->size));
-    for (size_t i = puts->unfinished_count; i-- > 0;)
+    for (size_t i = 0; i < puts->unfinished_count; i++)
         if (value->type == &bzd_type_hash)
             end_replacement(value->trees, &puts->unfinished[i].blob, is_undone);
         else

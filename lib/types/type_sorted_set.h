@@ -22,15 +22,13 @@ struct bzd_score_change {
 };
 
 /**
- * Begins to change the score of a member that `find` has found, in a set that has a name index. The
- * old item stays in the ordered tree for now, so until the end
- * of the change only other members may be added, changed or removed. NO_MEMORY changes no
- * score.
+ * Begins to change the score of a member that `find` has found, in a set that has a name index. The old item
+ * stays in the ordered tree for now, so until the end of the change only members with other hashes may be
+ * added, changed or removed. NO_MEMORY changes no score.
  */
 blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb_element *element,
                                            struct bzd_found *found, struct bzd_score_change *change_out);
-/** Completes a change from bzd_sorted_set_begin_change(), or undoes it if `is_undone`. It cannot fail. All
- * later changes to the set must be undone first. */
+/** Completes a change from bzd_sorted_set_begin_change(), or undoes it if `is_undone`. It cannot fail. */
 void bzd_sorted_set_end_change(struct bzd_tree *trees, const struct bzd_score_change *change, bool is_undone);
 
 /**

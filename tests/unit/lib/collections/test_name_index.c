@@ -1,5 +1,7 @@
 /* The name index of a sorted set leads to every member exactly once, and stays small if long names share a
  * score. */
+#include <math.h>
+
 #include "rng.h"
 #include "tree_fixture.h"
 #include "types/type_sorted_set.h"
@@ -140,6 +142,27 @@ Test(name_index, agrees_with_an_array_despite_ties_collisions_and_refused_blocks
         }
         cr_assert_neq(value_of("k").trees[1].root, 0);
         OK(del_text(db, "k"));
+    }
+}
+
+/* One member leaves a score, and a member with the same hash takes it. Then the call fails. */
+Test(name_index, undoes_changes_of_members_with_equal_hashes) {
+    invent_names();
+    for (size_t leaving = 0; leaving < COLLIDING; leaving++) {
+        model[leaving].score = 1;
+        for (size_t i = 0; i < NAMES; i++) /* The other member of the pair comes last. */
+            if (i != (leaving ^ 1))
+                OK(blitzdb_collection_add(db, T("k"), SORTED, 1, &model[i], 0, NULL));
+        OK(blitzdb_collection_add(db, T("k"), SORTED, 1, &model[leaving ^ 1], 0, NULL));
+        blitzdb_element changes[] = {model[leaving], model[leaving ^ 1], {.score = NAN}};
+        changes[0].score = 2;
+        changes[1].score = 1;
+
+        cr_assert_eq(blitzdb_collection_add(db, T("k"), SORTED, 3, changes, 0, NULL), BLITZDB_NOT_A_NUMBER);
+
+        expect_model();
+        OK(del_text(db, "k"));
+        model[leaving].score = 0;
     }
 }
 
