@@ -295,7 +295,7 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
     const unsigned count = place->page->head.count;
     const bool has_blobs = (place->page->head.flags & BZD_HAS_BLOBS) != 0;
     unsigned index = 0;
-    if (has_blobs)
+    if (has_blobs && tree->shape->prefetches_blobs)
         prefetch_blobs(place->heap, place->page);
     /* The binary search advances in halving steps, so that it adds up only the sizes within each step. */
     for (unsigned step = 1u << (31 - __builtin_clz(count)); step > 0; step /= 2) {
