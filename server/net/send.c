@@ -105,16 +105,6 @@ static void linger(const struct bzs_loop *loop, struct bzs_stream *stream, bool 
 }
 
 /**
- * Keeps the socket of a client that sent SHUTDOWN open until the process ends. A script that sees the
- * socket close can then open the directory at once.
- */
-static void keep_until_shutdown(const struct bzs_loop *loop, struct bzs_stream *stream) {
-    /* The socket's epoll events would refer to a freed connection. */
-    epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, stream->fd, NULL);
-    stream->fd = -1;
-}
-
-/**
  * Closes and frees a connection. The client count is lowered before the socket closes, so a client that
  * reconnects at once is admitted.
  */
@@ -133,8 +123,15 @@ static void close_connection(struct bzs_loop *loop, struct bzs_connection *conne
     pthread_mutex_unlock(&worker->sessions_mutex);
     if (!connection->session.close_now)
         linger(loop, &connection->stream, is_kept);
+    /* close() would leave the socket in the epoll set while a child of a host program has a copy of it. */
+    if (connection->stream.fd >= 0)
+        epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, connection->stream.fd, NULL);
+    /*
+     * The socket of a client that sent SHUTDOWN stays open until the process ends. A script that sees the
+     * socket close can then open the directory at once.
+     */
     if (is_kept)
-        keep_until_shutdown(loop, &connection->stream);
+        connection->stream.fd = -1;
     bzs_connection_destroy(connection);
     atomic_fetch_sub(&worker->session_count, 1);
 }

@@ -217,8 +217,11 @@ static bool owns_unix_path(const struct bzs_listener *listener) {
 void bzs_listener_close(struct bzs_listener *listener) {
     if (owns_unix_path(listener)) /* asked before the close, so that the inode cannot be another's */
         unlink(listener->unix_path);
-    for (size_t i = 0; i < listener->count; i++)
+    for (size_t i = 0; i < listener->count; i++) {
+        /* This frees the port even if a child of a host program has a copy of the socket. */
+        shutdown(listener->sockets[i].fd, SHUT_RDWR);
         close(listener->sockets[i].fd);
+    }
     *listener = (struct bzs_listener){0};
 }
 

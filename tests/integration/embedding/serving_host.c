@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -254,6 +255,32 @@ static void test_fork(void) {
     end();
 }
 
+static void test_child_that_holds_the_sockets(void) {
+    char same_port[32], byte;
+    int gate[2];
+    begin("port 0", 0);
+    snprintf(same_port, sizeof(same_port), "port %d", blitzdb_serve_port(server));
+    redisContext *killed = connect_to(server);
+    freeReplyObject(redisCommand(killed, "PING"));
+    expect(redisSetTimeout(killed, (struct timeval){.tv_sec = 20}) == REDIS_OK, "set a timeout");
+    expect(pipe(gate) == 0, "pipe");
+    pid_t child = fork();
+    if (child == 0) {
+        close(gate[1]);
+        _exit(read(gate[0], &byte, 1) != 0);
+    }
+    ask("CLIENT KILL TYPE normal", ":1");
+    expect(read(killed->fd, &byte, 1) == 0, "the killed client is disconnected");
+    shutdown(killed->fd, SHUT_RDWR); /* The server must get no event for the freed connection. */
+    ask("PING", "PONG");
+    end();
+    blitzdb_serve_stop(serve(db, same_port, 0));
+    redisFree(killed);
+    close(gate[0]);
+    close(gate[1]);
+    expect(waitpid(child, NULL, 0) == child, "the child ends");
+}
+
 int main(void) {
     const blitzdb_options options = {sizeof(options), .durability = BLITZDB_DURABILITY_ALWAYS,
                                      .shard_count = 8};
@@ -270,6 +297,7 @@ int main(void) {
     test_two_databases();
     test_process_stays_the_hosts();
     test_fork();
+    test_child_that_holds_the_sockets();
     test_locale(&dir);
     check(blitzdb_close(db), "close");
     expect(lseek(STDOUT_FILENO, 0, SEEK_END) == 0, "nothing was printed");
