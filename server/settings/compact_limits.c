@@ -19,21 +19,25 @@ void bzs_compact_limits_fill(const struct bzs_config *config, blitzdb_options *o
     options->compact_set_size = to_limit(config->set_packed.size_max);
 }
 
-blitzdb_status bzs_compact_limits_set(blitzdb *db, uint32_t type, int64_t length_max, int64_t size_max) {
-    return blitzdb_set_compact_limit(db, type, to_limit(length_max), to_limit(size_max));
-}
-
 static bool is_ours(const struct bzs_config *config, const char *length_name, const char *size_name) {
     return config->host_db == NULL || bzs_config_guest_names(config, length_name) ||
            bzs_config_guest_names(config, size_name);
 }
 
+blitzdb_status bzs_compact_limits_set(const struct bzs_config *config, blitzdb *db, uint32_t type,
+                                      int64_t length_max, int64_t size_max) {
+    const bool applies = type == BLITZDB_TYPE_HASH
+                             ? is_ours(config, "hash-max-listpack-entries", "hash-max-listpack-value")
+                             : is_ours(config, "set-max-listpack-entries", "set-max-listpack-value");
+    return applies ? blitzdb_set_compact_limit(db, type, to_limit(length_max), to_limit(size_max))
+                   : BLITZDB_OK;
+}
+
 blitzdb_status bzs_compact_limits_apply(const struct bzs_config *config, blitzdb *db) {
     const struct bzs_packed_limit *hash = &config->hash_packed, *set = &config->set_packed;
-    blitzdb_status status = BLITZDB_OK;
-    if (is_ours(config, "hash-max-listpack-entries", "hash-max-listpack-value"))
-        status = bzs_compact_limits_set(db, BLITZDB_TYPE_HASH, hash->length_max, hash->size_max);
-    if (status == BLITZDB_OK && is_ours(config, "set-max-listpack-entries", "set-max-listpack-value"))
-        status = bzs_compact_limits_set(db, BLITZDB_TYPE_SET, set->length_max, set->size_max);
+    blitzdb_status status =
+        bzs_compact_limits_set(config, db, BLITZDB_TYPE_HASH, hash->length_max, hash->size_max);
+    if (status == BLITZDB_OK)
+        status = bzs_compact_limits_set(config, db, BLITZDB_TYPE_SET, set->length_max, set->size_max);
     return status;
 }

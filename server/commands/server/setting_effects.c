@@ -124,16 +124,16 @@ static bool change_events(struct bzs_server *server, struct bzs_config_change *c
 }
 
 static bool change_hash_limits(struct bzs_server *server, struct bzs_config_change *change) {
-    blitzdb_status status =
-        bzs_compact_limits_set(server->db, BLITZDB_TYPE_HASH, future(change, "hash-max-listpack-entries"),
-                               future(change, "hash-max-listpack-value"));
+    blitzdb_status status = bzs_compact_limits_set(server->config, server->db, BLITZDB_TYPE_HASH,
+                                                   future(change, "hash-max-listpack-entries"),
+                                                   future(change, "hash-max-listpack-value"));
     return status == BLITZDB_OK || refuse(change, blitzdb_status_text(status));
 }
 
 static bool change_set_limits(struct bzs_server *server, struct bzs_config_change *change) {
-    blitzdb_status status =
-        bzs_compact_limits_set(server->db, BLITZDB_TYPE_SET, future(change, "set-max-listpack-entries"),
-                               future(change, "set-max-listpack-value"));
+    blitzdb_status status = bzs_compact_limits_set(server->config, server->db, BLITZDB_TYPE_SET,
+                                                   future(change, "set-max-listpack-entries"),
+                                                   future(change, "set-max-listpack-value"));
     return status == BLITZDB_OK || refuse(change, blitzdb_status_text(status));
 }
 

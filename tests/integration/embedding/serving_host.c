@@ -281,6 +281,22 @@ static void test_child_that_holds_the_sockets(void) {
     expect(waitpid(child, NULL, 0) == child, "the child ends");
 }
 
+static void test_unnamed_settings_stay_the_hosts(void) {
+    blitzdb_settings_info now = BLITZDB_SETTINGS_INFO_INIT;
+    check(blitzdb_set_memory_limit(db, 0, BLITZDB_EVICTION_ALLKEYS_LRU), "allow eviction");
+    begin("port 0\nmaxmemory 1gb", 0);
+    check(blitzdb_set_memory_limit(db, 0, BLITZDB_EVICTION_NONE), "forbid eviction");
+    ask("CONFIG SET maxmemory 2gb", "OK");
+    check(blitzdb_settings(db, &now), "settings");
+    expect(now.eviction == BLITZDB_EVICTION_NONE, "the host's latest policy remains");
+    ask("CONFIG SET ordered-databases 0", "kept this setting");
+    ask("CONFIG SET hash-max-listpack-entries 1", "OK");
+    ask("HSET compact a 1 b 2", ":2");
+    ask("CONFIG SET hash-max-listpack-entries 512", "OK");
+    ask("OBJECT ENCODING compact", "listpack");
+    end();
+}
+
 int main(void) {
     const blitzdb_options options = {sizeof(options), .durability = BLITZDB_DURABILITY_ALWAYS,
                                      .shard_count = 8};
@@ -298,6 +314,7 @@ int main(void) {
     test_process_stays_the_hosts();
     test_fork();
     test_child_that_holds_the_sockets();
+    test_unnamed_settings_stay_the_hosts();
     test_locale(&dir);
     check(blitzdb_close(db), "close");
     expect(lseek(STDOUT_FILENO, 0, SEEK_END) == 0, "nothing was printed");
