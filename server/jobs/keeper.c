@@ -187,6 +187,9 @@ static void tick(struct bzs_keeper *keeper, bool is_idle) {
     if (stats.snapshots != keeper->snapshots_seen)
         keeper->saved_ms = now_ms();
     keeper->snapshots_seen = stats.snapshots;
+    /* After a host program has saved all changes itself, no save point would be due to clear the failure. */
+    if (is_idle && keeper->context.config->host_db != NULL && stats.last_snapshot_status == BLITZDB_OK)
+        atomic_store(&keeper->has_failed, false);
     if (is_idle && keeper->context.config->group.address == NULL && save_point_is_due(keeper, &stats))
         (void)bzs_keeper_request_snapshot(keeper, BZS_SAVE_SNAPSHOT, false);
 }

@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "served.h"
@@ -297,6 +298,32 @@ static void test_unnamed_settings_stay_the_hosts(void) {
     end();
 }
 
+/** Sends PING until its reply contains this text. The server checks its snapshots once a second. */
+static void await_ping(const char *wanted) {
+    const time_t deadline = time(NULL) + 30;
+    while (!answers("PING", wanted))
+        expect(time(NULL) < deadline, wanted);
+}
+
+static void test_snapshot_of_the_host_allows_writes_again(void) {
+    const blitzdb_options options = {sizeof(options), .flags = BLITZDB_OPEN_NO_LOG};
+    blitzdb *unlogged = NULL;
+    struct rlimit limit;
+    check(blitzdb_open("unlogged", &options, &unlogged), "open");
+    server = serve(unlogged, "port 0\nsave 1 1", 0);
+    client = connect_to(server);
+    getrlimit(RLIMIT_FSIZE, &limit);
+    setrlimit(RLIMIT_FSIZE, &(struct rlimit){1, limit.rlim_max});
+    ask("SET k v", "OK");
+    await_ping("MISCONF");
+    setrlimit(RLIMIT_FSIZE, &limit);
+    check(blitzdb_snapshot(unlogged, NULL), "snapshot");
+    await_ping("PONG");
+    ask("SET k w", "OK");
+    end();
+    check(blitzdb_close(unlogged), "close");
+}
+
 int main(void) {
     const blitzdb_options options = {sizeof(options), .durability = BLITZDB_DURABILITY_ALWAYS,
                                      .shard_count = 8};
@@ -315,6 +342,7 @@ int main(void) {
     test_fork();
     test_child_that_holds_the_sockets();
     test_unnamed_settings_stay_the_hosts();
+    test_snapshot_of_the_host_allows_writes_again();
     test_locale(&dir);
     check(blitzdb_close(db), "close");
     expect(lseek(STDOUT_FILENO, 0, SEEK_END) == 0, "nothing was printed");
