@@ -274,7 +274,7 @@ static bool admit(struct bzs_execution *execution, struct bzs_call *call) {
     if (execution->run.log_status == BLITZDB_OK)
         return !bzs_write_stop_refuses(call);
     /* The rollback ends the script, so that pcall() cannot turn the refusal into a result. */
-    if (execution->run.log_status == BLITZDB_UNSUPPORTED)
+    if (execution->run.log_status == BLITZDB_UNSUPPORTED && call->server->raft_status != NULL)
         bzs_execution_roll_back(execution, BZS_RUN_NEEDS_LEADER);
     bzs_reply_status(call, execution->run.log_status);
     return false;

@@ -51,7 +51,7 @@ static uint32_t kind_of(unsigned flags) {
 
 /**
  * Begins the optimistic transaction of a script. A script that has not declared whether it writes may still
- * read after the WAL has failed. On a follower, any script may read.
+ * read after the WAL has failed. On a follower or a host program's replica, any script may read.
  */
 static blitzdb_status begin_section(struct bzs_execution *execution, struct bzs_scope *scope,
                                     unsigned flags) {
@@ -63,8 +63,8 @@ static blitzdb_status begin_section(struct bzs_execution *execution, struct bzs_
     blitzdb_status status =
         blitzdb_section_begin_optimistic(execution->session.db, &options, &execution->run.section);
     bool is_log_failure = status == BLITZDB_LOG_FAILED || status == BLITZDB_IO || status == BLITZDB_NO_SPACE;
-    bool is_on_follower = status == BLITZDB_UNSUPPORTED && execution->call->server->raft_status != NULL;
-    if (!is_on_follower &&
+    bool is_on_replica = status == BLITZDB_UNSUPPORTED;
+    if (!is_on_replica &&
         (!is_log_failure || execution->queue != NULL || (flags & BZS_EXECUTION_DECLARED) != 0))
         return status;
     execution->run.log_status = status;

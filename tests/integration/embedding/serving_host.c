@@ -324,6 +324,25 @@ static void test_snapshot_of_the_host_allows_writes_again(void) {
     check(blitzdb_close(unlogged), "close");
 }
 
+static int apply_changes(void *replica, const void *bytes, size_t size) {
+    return blitzdb_changes_apply(replica, bytes, size) != BLITZDB_OK;
+}
+
+static void test_scripts_read_a_replica(void) {
+    const blitzdb_options options = {sizeof(options), .flags = BLITZDB_OPEN_REPLICA};
+    blitzdb *replica = NULL;
+    uint64_t position;
+    check(blitzdb_open(NULL, &options, &replica), "open");
+    check(blitzdb_set(db, "k", 1, "copied", 6), "set");
+    check(blitzdb_changes_snapshot(db, apply_changes, replica, &position), "replicate");
+    server = serve(replica, "port 0", 0);
+    client = connect_to(server);
+    ask("EVAL return(redis.call('set','k',1)) 0", "ERR");
+    ask("EVAL return(redis.call('get','k')) 0", HAS_LUA ? "copied" : "ERR");
+    end();
+    check(blitzdb_close(replica), "close");
+}
+
 int main(void) {
     const blitzdb_options options = {sizeof(options), .durability = BLITZDB_DURABILITY_ALWAYS,
                                      .shard_count = 8};
@@ -343,6 +362,7 @@ int main(void) {
     test_child_that_holds_the_sockets();
     test_unnamed_settings_stay_the_hosts();
     test_snapshot_of_the_host_allows_writes_again();
+    test_scripts_read_a_replica();
     test_locale(&dir);
     check(blitzdb_close(db), "close");
     expect(lseek(STDOUT_FILENO, 0, SEEK_END) == 0, "nothing was printed");
