@@ -51,6 +51,7 @@ enum { BZS_ID_MAY_VOTE = 1 };
 struct bzs_raft_peer {
     uint64_t id;
     uint64_t position;  /**< The member has all changes up to this database position on disk. */
+    int64_t heard_ms;   /**< When the member was last heard, on the clock of the Raft thread. */
     uint32_t silent_ms; /**< The time since the member was last heard. */
     bool votes;         /**< False for a read replica, and while a new member catches up (a learner). */
     char address[BZS_MEMBER_ADDRESS_SIZE];

@@ -40,20 +40,22 @@ static int64_t fresh_until_ms(struct bzs_member *member) {
                : 0;
 }
 
+/** Updates a peer's position and silence. While there is no leader, the last known values are kept. */
 static void describe_progress(struct bzs_member *member, struct bzs_raft_peer *peer) {
     const struct bzs_peer_state *peer_state = bzs_member_peer(member, peer->id);
-    int64_t silent_ms = peer_state->silent_ms;
-    peer->position = peer_state->position;
     if (peer->id == bzs_member_id(member)) {
         peer->position = bzs_member_entry(member, bzs_libraft_last_stored(&member->raft)).position;
-        silent_ms = 0;
+        peer->heard_ms = member->now_ms;
     } else if (bzs_member_is_elected(member)) {
         peer->position = bzs_member_entry(member, bzs_member_match_index(member, peer->id)).position;
         peer->applied = bzs_applied_counted_position(peer_state, peer->position);
-        silent_ms = member->now_ms - peer_state->heard_ms;
-    } else if (peer->id == member->leader.id || member->view.leader_id == 0) {
-        silent_ms = member->now_ms - member->leader.heard_ms;
+        peer->heard_ms = peer_state->heard_ms;
+    } else if (member->view.leader_id != 0 || peer->heard_ms == 0) {
+        peer->position = peer_state->position;
+        peer->heard_ms =
+            member->leader.heard_ms - (peer->id == member->leader.id ? 0 : peer_state->silent_ms);
     }
+    int64_t silent_ms = member->now_ms - peer->heard_ms;
     peer->silent_ms = silent_ms < UINT32_MAX ? (uint32_t)silent_ms : UINT32_MAX;
 }
 

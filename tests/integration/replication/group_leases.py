@@ -66,7 +66,25 @@ def a_suspend_ends_the_lease(options):
         until(lambda: 0 <= int(leader.info().get("group_lag_ms", -1)) < 60000, "it reports a true lag")
 
 
-CASES = [restarted_followers_keep_their_promise, a_suspend_ends_the_lease]
+def a_former_leader_remembers_its_followers(options):
+    with Group(options.server, election_ms=500) as group:
+        leader, (early, late) = group.leader(), group.followers()
+        early.kill()
+        until(lambda: int(leader.peers()[early.address]["silent_ms"]) > 300, "one follower is silent")
+        expect(leader.ask("SET", "key", "new") == b"OK", "the other follower completes the quorum")
+        late.kill()
+        until(lambda: leader.state() != "leader", "the leader steps down")
+        peers = leader.peers()
+        first, second = peers[early.address], peers[late.address]
+        expect(int(first["silent_ms"]) >= int(second["silent_ms"]) + 300, "wrong silences: %r" % peers)
+        expect(int(first["position"]) < int(second["position"]), "wrong positions: %r" % peers)
+
+
+CASES = [
+    restarted_followers_keep_their_promise,
+    a_suspend_ends_the_lease,
+    a_former_leader_remembers_its_followers,
+]
 
 
 def main():
