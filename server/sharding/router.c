@@ -88,13 +88,15 @@ static void mark_dirty(struct bzs_cluster *cluster, const struct bzs_router_call
 
 /**
  * Routes a flush or a change of the functions. No list of keys describes its effect, so it makes a running
- * migration start again. A FUNCTION command does so only if it calls bzs_router_functions_changed().
+ * migration start again. A FUNCTION command does so only if it calls bzs_router_functions_changed(). A
+ * search command never does so in a cluster, where the variants that delete keys are refused.
  */
 static enum bzs_router_verdict route_keyless_write(struct bzs_cluster *cluster,
                                                    struct bzs_router_call *call) {
     if (cluster->fence >= BZS_FENCE_PAUSE_KEYLESS || cluster->import_state != BZS_SLOT_OWN)
         return wait_unless(cluster->import_state == BZS_SLOT_IN_DOUBT, call);
-    if (call->command->family != BZS_FAMILY_SCRIPTING)
+    bool changes_only_indexes = call->command->family == BZS_FAMILY_SEARCH && cluster->is_sharded;
+    if (call->command->family != BZS_FAMILY_SCRIPTING && !changes_only_indexes)
         cluster->saw_keyless_write = true;
     return BZS_ROUTER_ADMITTED;
 }

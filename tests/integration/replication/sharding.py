@@ -362,6 +362,16 @@ def functions_during_moves(one, two):
             return
 
 
+def index_commands_during_moves(one, two):
+    """An application that keeps trying to create its index does not disturb a migration."""
+    client = one.client()
+    fill(one, 3000)
+    with Load(lambda _: refused(client.ask("FT.CREATE", "i", "SCHEMA", "f", "TAG"), "several groups")) as load:
+        for source, target in (one, two), (two, one):
+            load.go_on()
+            same(move(source, ALL, target), "")
+
+
 def recover(member):
     subprocess.run([*member.command(), "--group-recover", "yes"], check=True, capture_output=True)
     member.start()
@@ -529,6 +539,7 @@ def main():
         under_load(*pair, options.rounds)
         if has_scripts(pair[0]):
             functions_during_moves(*pair)
+        index_commands_during_moves(*pair)
         recovery(first, pair[1])
     with Group(*server, size=1) as first, Group(*server, size=1) as second:
         blocked_before_meeting(first.leader(), second.leader())
