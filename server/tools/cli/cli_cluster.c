@@ -14,6 +14,7 @@
 #include "progress_line.h"
 
 enum { SILENCE_MAX_MS = 60000, POLLS_MAX = 200, POLLS_PER_STORAGE_CHECK = 20, NUMBER_SIZE = 24 };
+enum { NODE_ID_DIGITS = 40 };
 
 struct task {
     struct bzt_visit visit;
@@ -373,11 +374,12 @@ static void complete_address(struct task *task) {
              port != NULL ? port : "");
 }
 
-/** An operator may name a member by the endpoint that clients see, but the server needs its member address.
- */
+/** Replaces a node ID, or the endpoint that clients see, with the member address. */
 static void translate_endpoint(struct task *task) {
     struct bzt_node_place known;
-    if (!find_place(task, task->address, &known) || bzt_address_is(known.place.address, task->address))
+    bool is_id = strlen(task->given) == NODE_ID_DIGITS && find_place(task, task->given, &known);
+    if (!(is_id || find_place(task, task->address, &known)) ||
+        bzt_address_is(known.place.address, task->address))
         return;
     memcpy(task->address, known.place.address, sizeof task->address);
     task->given = task->address;

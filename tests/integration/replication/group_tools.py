@@ -148,6 +148,8 @@ def case_slots(tools):
         c.ask("FLUSHALL")
         for _ in range(2):
             tools.cluster(b, "move", 0, 16383, c.address, says="16383 belong")
+        for owner in (a, c):
+            tools.cluster(c, "move", 0, 0, owner.ask("CLUSTER", "MYID").decode(), says=owner.address)
         expect(three.digest() == before, "the slots of two groups have moved")
 
 
