@@ -24,6 +24,7 @@ enum {
      * notification.
      */
     ROOM_POLL_MS = 100,
+    MESSAGES_POLL_MS = 1, /* A command that waits for the delivery of messages polls for the same reason. */
     UNCOMMITTED_BYTES_MAX = 16 << 20, /* Each thread may exceed this limit by one command. */
 };
 
@@ -301,6 +302,8 @@ static bool admit_as_non_leader(struct bzs_call *call, enum need need, bool foll
 }
 
 static bool admit_as_leader(struct bzs_call *call, enum need need) {
+    if (need == ROOM) /* The command may publish messages or keyspace events. */
+        call->session->published_up_to = UINT64_MAX;
     if (need != ROOM || has_room(call->session->worker))
         return true;
     postpone(call, &for_room, call->session->worker->tick_ms + ROOM_POLL_MS);
@@ -465,6 +468,22 @@ static bool awaits_drain(struct bzs_call *call) {
 }
 
 /**
+ * Postpones a change of subscriptions while messages that the client may have caused await their commit, and
+ * returns true then. The receivers of a message are chosen only when it is delivered.
+ */
+static bool awaits_own_messages(struct bzs_call *call) {
+    struct bzs_session *session = call->session;
+    if ((call->command->traits & BZS_PUSHES) == 0 || call->server->stopping)
+        return false;
+    if (session->published_up_to == UINT64_MAX)
+        session->published_up_to = call->server->actions_queued;
+    if (session->published_up_to <= call->server->actions_finished)
+        return false;
+    postpone(call, &for_status, session->worker->tick_ms + MESSAGES_POLL_MS);
+    return true;
+}
+
+/**
  * Returns true if the call names a shard channel that is not known to belong to this member's group.
  * `is_routed` says that the router has already checked the call against the slot map.
  */
@@ -502,7 +521,7 @@ bool bzs_routing_admit(struct bzs_call *call) {
         return false;
     }
     if (need == NOTHING)
-        return true;
+        return !awaits_own_messages(call);
     bool runs = leads ? admit_as_leader(call, need) : admit_as_non_leader(call, need, follows);
     worker->role_epoch.saw_data |= runs;
     worker->role_epoch.whole_log_commands += runs;

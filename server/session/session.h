@@ -73,6 +73,7 @@ struct bzs_session {
     blitzdb *db;                      /**< the keyspace's handle, with the session's durability */
     struct bzs_multi *multi;          /**< what MULTI has queued and WATCH watches; NULL: nothing */
     uint64_t wrote_up_to;             /**< the end of the log after its last write */
+    uint64_t published_up_to;         /**< No later action of the commit queue is from this session. */
     int64_t unauthenticated_since_ms; /**< when the session became unauthenticated, by `tick_ms` */
     struct bzs_suspension suspension;
     /**

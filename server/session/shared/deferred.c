@@ -77,6 +77,7 @@ static bool add_to_commit_queue(struct bzs_server *server, const struct bzs_acti
     unpositioned = entry;
     pthread_mutex_lock(&server->commit_queue_mutex);
     append(&server->commit_queue, entry);
+    server->actions_queued++;
     pthread_mutex_unlock(&server->commit_queue_mutex);
     return true;
 }
@@ -153,6 +154,7 @@ void bzs_deferred_release_committed(struct bzs_server *server) {
         else if (!progress.is_over)
             break;
         drop(queue, first);
+        server->actions_finished++;
     }
     pthread_mutex_unlock(&server->commit_queue_mutex);
 }

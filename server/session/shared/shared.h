@@ -141,6 +141,8 @@ struct bzs_server {
     /** A session moves to another worker under the write lock, so a reader finds each session once. */
     pthread_rwlock_t session_moves;
     struct bzs_deferred_queue commit_queue; /**< The actions that wait for a Raft commit. */
+    /** The numbers of actions that have entered and left `commit_queue` since the start. */
+    _Atomic uint64_t actions_queued, actions_finished;
     struct bzs_cursors cursors;
     struct bzs_backups backups;
     struct bzs_forwarding forwarding;

@@ -172,6 +172,13 @@ def messages_reach_all_members(group, leader, follower):
             equal([listener.read(), listener.read()], [[b"message", b"c", b"1"], [b"smessage", b"s", b"2"]])
 
 
+def subscriptions_change_after_earlier_messages(group, leader, follower):
+    client = leader.client(3)
+    send(client, "SET k v; PUBLISH own early; SUBSCRIBE own; SET k w; PUBLISH own late; UNSUBSCRIBE own; QUIT")
+    words = [word for word in client.reader.read().split() if word.isalpha() and word != b"own"]
+    equal(words, [b"subscribe", b"message", b"late", b"unsubscribe"])
+
+
 def keys_expire_and_are_evicted(group, leader, follower):
     listener = after(leader, "PSUBSCRIBE __keyspace@0__:brief")
     client = after(leader, "SET brief v PX 20")
@@ -371,6 +378,7 @@ CASES = [
     saving_writes_raft_snapshots,
     waits_count_members,
     messages_reach_all_members,
+    subscriptions_change_after_earlier_messages,
     replies_wait_for_commit,
     nobody_is_left_behind,
     errors_mean_not_done,
