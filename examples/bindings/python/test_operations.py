@@ -198,6 +198,16 @@ class CompoundCalls(Memory):
         self.assertEqual([db.set_when("k", "v", lambda old: old is None, ttl_ms=90000) for _ in range(2)], [True, False])
         self.assertEqual([db.delete_when("k", accepts) for accepts in (bytes.isupper, bytes.islower, bytes.islower)], [False, True, False])
 
+    def test_async_predicates_are_refused(self):
+        async def declines(_):
+            return False
+
+        self.db["k"] = "v"
+        for accepts in (declines, lambda value: declines(value)):
+            self.assertRaises(TypeError, self.db.delete_when, "k", accepts)
+            self.assertRaises(TypeError, self.db.set_when, "k", "w", accepts)
+        self.assertEqual(self.db["k"], b"v")
+
     def test_collections(self):
         fields, items, scores = self.db.as_hash("h"), self.db.as_list("l"), self.db.as_sorted_set("z")
         self.assertEqual([fields.set_and_expire(some, 90000, only="new") for some in ({"a": "1", "b": ""}, {"b": "2", "c": "3"})], [True, False])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Callable, Iterable
+from collections.abc import Awaitable, Callable, Coroutine, Iterable
 from ctypes import byref
 from decimal import Decimal
 from typing import Any, TypeVar
@@ -24,6 +24,16 @@ RANGE_BYTES = 65536  # the first buffer of get_range()
 
 def fields_of(info: Any) -> dict[str, int]:
     return {name: getattr(info, name) for name, _ in info._fields_ if name not in ("struct_size", "reserved")}
+
+
+def is_accepted(accepts: Callable[[T], object], value: T) -> bool:
+    """Calls a predicate. An awaitable is refused, because it would count as true whatever its result."""
+    result = accepts(value)
+    if isinstance(result, Coroutine):
+        result.close()  # This prevents the warning that the coroutine was never awaited.
+    if isinstance(result, Awaitable):
+        raise TypeError("a predicate must not be async, because the key is locked while it runs")
+    return bool(result)
 
 
 class Keys(Sorting, Dumping):
@@ -114,14 +124,14 @@ class Keys(Sorting, Dumping):
         The function runs in a transaction, so it must be short and must not use the database."""
         key, value = to_bytes(key), to_bytes(value)
         with self._alone(key) as step:
-            return bool(accepts(step.get(key))) and Keys.set(step, key, value, **options)
+            return is_accepted(accepts, step.get(key)) and Keys.set(step, key, value, **options)
 
     def delete_when(self, key: Bytes, accepts: Callable[[bytes], object]) -> bool:
         """Deletes a string if `accepts` is true for its value. The function runs as that of set_when() does."""
         key = to_bytes(key)
         with self._alone(key) as step:
             value = step.get(key)
-            return value is not None and bool(accepts(value)) and Keys.delete(step, key)
+            return value is not None and is_accepted(accepts, value) and Keys.delete(step, key)
 
     _RAISE: Any = object()
 
