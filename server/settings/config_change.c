@@ -195,6 +195,11 @@ void bzs_config_change_commit(struct bzs_config_change *change) {
     pthread_mutex_unlock(&change->config->mutex);
 }
 
+/** Only the settings of the change can own memory, so this is much cheaper than bzs_config_deinit(). */
 void bzs_config_change_end(struct bzs_config_change *change) {
-    bzs_config_deinit(&change->staged);
+    for (size_t i = 0; i < change->count; i++)
+        if (change->settings[i]->kind == BZS_TEXT || change->settings[i]->kind == BZS_WORDS)
+            free(*bzs_setting_text(&change->staged, change->settings[i]));
+    explicit_bzero(&change->staged.password, sizeof(change->staged.password));
+    pthread_mutex_destroy(&change->staged.mutex);
 }

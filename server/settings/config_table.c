@@ -397,9 +397,9 @@ const struct bzs_synonym bzs_synonyms[] = {
 
 const size_t bzs_synonym_count = sizeof(bzs_synonyms) / sizeof(bzs_synonyms[0]);
 
-/** Compares a name of the tables, which is in lower case, with another. Most differ in their first letter. */
+/** Compares a name of the tables, which is in lower case, with another. Most differ within two letters. */
 static bool is_named(const char *own, const char *name) {
-    return own[0] == bzs_lower(name[0]) && strcasecmp(own, name) == 0;
+    return own[0] == bzs_lower(name[0]) && own[1] == bzs_lower(name[1]) && strcasecmp(own, name) == 0;
 }
 
 const struct bzs_setting *bzs_setting_find(const char *name) {

@@ -90,6 +90,19 @@ static void reply_refusal(struct bzs_call *call, struct bzs_slice name, const ch
                     bzs_shown_size(name), name.data, why);
 }
 
+/**
+ * Tells the workers about the settings that sessions cache, and about those that give an idle worker
+ * something to do. All other settings are read each time they are used.
+ */
+static void notify_workers(struct bzs_server *server, const struct bzs_config_change *change) {
+    if (bzs_config_change_has(change, "appendfsync") || bzs_config_change_has(change, "requirepass"))
+        bzs_server_refresh_sessions(server);
+    else if (server->group != NULL || bzs_config_change_has(change, "timeout") ||
+             bzs_config_change_has(change, "busy-reply-threshold") ||
+             bzs_config_change_has(change, "tracking-table-max-keys"))
+        bzs_workers_wake(server);
+}
+
 /** Puts a change in force that was checked. */
 static void commit(struct bzs_call *call, struct bzs_config_change *change) {
     const char *name;
@@ -101,7 +114,7 @@ static void commit(struct bzs_call *call, struct bzs_config_change *change) {
         return;
     }
     bzs_config_change_commit(change);
-    bzs_server_refresh_sessions(call->server);
+    notify_workers(call->server, change);
     if (bzs_config_change_has(change, BZS_EVENTS_SETTING))
         bzs_group_events_send(call->server);
     if (bzs_config_change_has(change, "appendfsync") && call->server->logs_writes &&
