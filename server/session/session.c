@@ -132,9 +132,8 @@ void bzs_session_deinit(struct bzs_session *session) {
 }
 
 void bzs_session_leave(struct bzs_session *session) {
-    const unsigned kept = BZS_MODE_NO_EVICT | BZS_MODE_NO_TOUCH;
     struct bzs_peer *peer = atomic_load_explicit(&session->peer, memory_order_acquire);
-    bzs_session_set_mode(session, ~kept, false);
+    bzs_session_set_mode(session, ~0U, false);
     if (peer == NULL)
         return;
     bzs_tracking_stop(&session->worker->server->hub, peer);

@@ -185,6 +185,9 @@ def case_client_list(server):
             expect(b" flags=x " in line and b" multi=3 " in line, "in EXEC it is in a transaction: %r" % line)
         own = clients[2].ask("CLIENT", "INFO")
         expect(b" flags=N " in own and b" multi=-1 " in own, "and behind it no more: %r" % own)
+        for line in ("CLIENT NO-EVICT on", "CLIENT NO-TOUCH on", "RESET"):
+            clients[2].ask(*line.split())
+        expect(b" flags=N " in clients[2].ask("CLIENT", "INFO"), "RESET clears the flags")
         for client in clients:
             client.close()
 
