@@ -57,6 +57,12 @@ static bool is_async(const struct bzs_call *call) {
     return call->argc == 2 && bzs_arg_is(call->argv[1], "async");
 }
 
+/** Records a flush or a swap, so that running imports can tell that their keys may be gone. */
+static blitzdb_status note_flush(const struct bzs_call *call) {
+    atomic_fetch_add(&call->server->flushes, 1);
+    return bzs_import_note_flush(call->db);
+}
+
 /**
  * Drops the indexes and the keys. It runs in one section, so that no backup or recovery has the keys without
  * their indexes. A flush that an import replays keeps the indexes, because they were created on this server
@@ -66,7 +72,7 @@ static blitzdb_status flush_with_indexes(struct bzs_call *call, const void *user
     const uint32_t flags = *(const uint32_t *)user;
     if (call->session->worker->replay_ms != 0)
         return blitzdb_flush(call->db, flags);
-    blitzdb_status status = bzs_import_note_flush(call->db);
+    blitzdb_status status = note_flush(call);
     if (status == BLITZDB_OK)
         status = (flags & BLITZDB_FLUSH_ALL) != 0 ? drop_all_indexes(call->db) : drop_indexes(call->db);
     return status == BLITZDB_OK ? blitzdb_flush(call->db, flags) : status;
@@ -151,7 +157,7 @@ static void run_swapdb(struct bzs_call *call) {
         return;
     }
     const bool disturbs_import = first != second && call->session->worker->replay_ms == 0;
-    if ((!disturbs_import || bzs_data_succeeded(call, bzs_import_note_flush(call->db))) &&
+    if ((!disturbs_import || bzs_data_succeeded(call, note_flush(call))) &&
         bzs_data_succeeded(call, blitzdb_swap_keyspaces(call->db, (unsigned)first, (unsigned)second)))
         bzs_reply_simple(call->reply, "OK");
 }

@@ -117,6 +117,7 @@ static void put_loading(struct report *report) {
     put_number(report, "import_unfinished", !loads && bzs_import_is_unfinished(report->call->db));
     put_number(report, "import_partial",
                !loads && bzs_import_is_partial(report->call->db, report->call->server->config->dir));
+    put_number(report, "blitzdb_flushes", report->server->flushes);
     if (!loads)
         return;
     put_number(report, "loading_start_time", (uint64_t)loading->begin_ms / 1000);

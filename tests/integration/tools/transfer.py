@@ -293,12 +293,14 @@ def flushed_target(place):
         ask_all(client, [("SET", "%d:%d" % (batch, i), os.urandom(1000)) for i in range(100)])
     dump = place.run(0, "dump", "-s", server.socket, "-o", "-")
     command = place.command("restore", "-i", "-", "-s", server.socket, "--no-state")
-    for words, status in (("FLUSHALL",), 3), (("FLUSHDB",), 3), (("SWAPDB", 0, 1), 3), (("PING",), 0):
+    other = "IMPORT PARTIAL 1|IMPORT PARTIAL 0"  # An overlapping import sends these commands.
+    for lines, status in (("FLUSHALL", 3), ("FLUSHDB", 3), ("SWAPDB 0 1", 3), ("PING", 0), (other, 0),
+                          ("FLUSHALL|" + other, 3), (other + "|SWAPDB 0 1|CONFIG RESETSTAT", 3)):
         client.ask("FLUSHALL")
         with subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE, cwd=place.folder) as tool:
             tool.stdin.write(dump[:-1000])
             until(lambda: client.ask("DBSIZE"), "keys have arrived")
-            ask_all(client, [words])
+            ask_all(client, [line.split() for line in lines.split("|")])
             said = tool.communicate(dump[-1000:], TIMEOUT_S)[1]
         same("the status with %d keys, after %r" % (client.ask("DBSIZE"), said), tool.returncode, status)
         same("the mark", client.info("persistence")["import_partial"], "1" if status else "0")

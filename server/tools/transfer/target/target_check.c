@@ -50,6 +50,7 @@ bool bzx_target_read_baseline(struct bzx_deployment *deployment, struct bzx_targ
         baseline_out->has_unfinished_import |= bzt_info_number(leader.info, "import_unfinished") != 0;
         baseline_out->has_partial_import |= bzt_info_number(leader.info, "import_partial") != 0;
         baseline_out->lacks_import_command |= strstr(leader.info, "\nimport_unfinished:") == NULL;
+        baseline_out->flushes[group] = bzt_info_number(leader.info, "blitzdb_flushes");
         bzx_evictions_read(&baseline_out->evictions[group], deployment, group, leader.info, NULL);
         memcpy(baseline_out->run_ids[group], keyspaces.run_id, sizeof baseline_out->run_ids[group]);
         if (group == 0)
@@ -193,6 +194,21 @@ bool bzx_target_is_in_doubt(struct bzx_deployment *deployment, const struct bzx_
     return is_in_doubt;
 }
 
+/*
+ * Returns true if the leader has counted a flush or a swap since the baseline. The mark records flushes too,
+ * and survives a restart or a failover, but an overlapping import resets it.
+ */
+static bool has_counted_flush(struct bzt_client *client, const struct bzx_target_baseline *baseline,
+                              unsigned group) {
+    struct bzt_reply *reply = bzt_client_call(client, NULL, "INFO", NULL);
+    const char *info = reply != NULL && bzt_type_has_text(reply->type) ? reply->text : "";
+    struct bzx_server_keyspaces keyspaces;
+    bzx_server_keyspaces_parse(&keyspaces, info);
+    const bool has_grown = bzt_info_number(info, "blitzdb_flushes") > baseline->flushes[group];
+    bzt_reply_destroy(reply);
+    return has_grown && strcmp(keyspaces.run_id, baseline->run_ids[group]) == 0;
+}
+
 bool bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx_target_baseline *baseline,
                              bool is_partial) {
     bool is_intact = true;
@@ -200,10 +216,11 @@ bool bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx
          group++) {
         struct bzx_failure ignored = {BZX_EXIT_OK, ""};
         struct bzt_client *client = bzx_deployment_connect(deployment, group, &ignored);
+        bool was_flushed = !is_partial && client != NULL && has_counted_flush(client, baseline, group);
+        const char *mark = is_partial || was_flushed ? "1" : "0";
         struct bzt_reply *reply =
-            client != NULL ? bzt_client_call(client, NULL, "IMPORT", "PARTIAL", is_partial ? "1" : "0", NULL)
-                           : NULL;
-        const bool was_flushed = reply != NULL && bzt_reply_is_error(reply, "IMPORTGAP");
+            client != NULL ? bzt_client_call(client, NULL, "IMPORT", "PARTIAL", mark, NULL) : NULL;
+        was_flushed |= reply != NULL && bzt_reply_is_error(reply, "IMPORTGAP");
         is_intact &= !was_flushed;
         if (was_flushed)
             (void)fprintf(stderr,

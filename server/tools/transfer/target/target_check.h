@@ -18,6 +18,7 @@ struct bzx_target_baseline {
     char name[BZT_ENDPOINT_NAME_SIZE]; /**< the leader of group 0, for messages */
     uint64_t keys;                     /**< the keys of all groups */
     char run_ids[BZX_GROUPS_MAX][64];  /**< the run_id of each leader, or "-" */
+    uint64_t flushes[BZX_GROUPS_MAX];  /**< the blitzdb_flushes of each leader */
     bool has_unfinished_import;        /**< A run of import --follow has not ended in some group. */
     bool has_partial_import;           /**< Some group has the mark of bzx_target_mark_partial(). */
     bool lacks_import_command;         /**< Some leader is not BlitzDB 0.1.2 or later. */
