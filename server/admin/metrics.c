@@ -117,7 +117,7 @@ static void put_clients(struct bzs_server *server, struct bzs_reply *text) {
 
 static void put_totals(const struct bzs_server *server, struct bzs_reply *text) {
     struct bzs_totals totals = bzs_totals_since_reset(server);
-    bzs_metrics_put(text, "redis_commands_processed_total", COUNTER, "Commands run", (double)totals.commands);
+    bzs_metrics_put(text, "redis_commands_processed_total", COUNTER, "Commands run", (double)totals.executed);
     bzs_metrics_put(text, "redis_net_input_bytes_total", COUNTER, "Bytes read", (double)totals.input_bytes);
     bzs_metrics_put(text, "redis_net_output_bytes_total", COUNTER, "Bytes sent", (double)totals.output_bytes);
     bzs_metrics_put(text, "redis_keyspace_hits_total", COUNTER, "Look-ups that found their key",

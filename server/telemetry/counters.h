@@ -13,7 +13,8 @@
     X(iterations)   /* event loop iterations; the watchdog checks that they advance */                       \
     X(iteration_ns) /* the time that iterations took, without the wait for events */                         \
     X(command_ns)   /* the part of that time that commands took */                                           \
-    X(commands)     /* commands run */                                                                       \
+    X(commands)     /* the load: also counts commands that are only queued, rejected or forwarded */         \
+    X(executed)     /* the commands that have run */                                                         \
     X(hits)         /* keys found by reading commands */                                                     \
     X(misses)       /* keys not found */                                                                     \
     X(errors)       /* error replies */                                                                      \

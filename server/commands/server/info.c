@@ -239,7 +239,7 @@ static void put_event_loops(struct report *report) {
 static void put_stats(struct report *report) {
     struct bzs_rates *rates = &report->server->rates;
     put_number(report, "total_connections_received", atomic_load(&report->server->connections_total));
-    put_number(report, "total_commands_processed", report->totals.commands);
+    put_number(report, "total_commands_processed", report->totals.executed);
     put_number(report, "instantaneous_ops_per_sec", atomic_load(&rates->commands_per_second));
     put_number(report, "total_net_input_bytes", report->totals.input_bytes);
     put_number(report, "total_net_output_bytes", report->totals.output_bytes);

@@ -133,6 +133,7 @@ void bzs_account_close(const struct bzs_session *session) {
         book_run(account, run, each_ns, all_ns, keeps_histograms);
         rest_ns -= all_ns;
     }
+    bzs_counter_add(&session->worker->counters.executed, commands);
     /* A background command is counted with its whole duration, but did not run in this iteration. */
     if (batch->begin_ns >= session->worker->iteration_begin_ns)
         bzs_counter_add(&session->worker->counters.command_ns, taken_ns);
@@ -194,6 +195,7 @@ void bzs_account_book_tally(const struct bzs_session *session, const struct bzs_
         bzs_counter_add(&command->rejected, row->sum.rejected);
         bzs_counter_add(&command->failed, row->sum.failed);
         bzs_counter_add(&worker->counters.commands, row->sum.calls);
+        bzs_counter_add(&worker->counters.executed, row->sum.calls);
     }
 }
 

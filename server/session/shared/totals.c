@@ -98,7 +98,7 @@ void bzs_rates_sample(struct bzs_server *server, const blitzdb_stats_info *stats
     const struct bzs_totals before = rates->sampled;
     struct bzs_totals totals = bzs_totals_since_start(server);
     if (elapsed > 0) {
-        atomic_store(&rates->commands_per_second, rate(before.commands, totals.commands, elapsed));
+        atomic_store(&rates->commands_per_second, rate(before.executed, totals.executed, elapsed));
         atomic_store(&rates->input_bytes_per_second, rate(before.input_bytes, totals.input_bytes, elapsed));
         atomic_store(&rates->output_bytes_per_second,
                      rate(before.output_bytes, totals.output_bytes, elapsed));

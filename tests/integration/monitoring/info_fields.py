@@ -168,6 +168,16 @@ def event_loops(server, client):
     expect(cycles >= 1 and min(total_us, commands_us) >= 10000, "%d cycles, %d us, %d us" % (cycles, total_us, commands_us))
 
 
+def processed_commands(server, client):
+    """A command counts once when it runs, and not when it is queued or rejected."""
+    for lines, count in (("MULTI|SET a 1|GET a|EXEC", 4), ("MULTI|GET a|DISCARD", 2), ("NOSUCH|GET", 0),
+                         ("MULTI|EVAL redis.call('GET','a') 0|GET a|EXEC", 5), ("BLPOP none 0.001", 1)):
+        before = int(client.info("stats")["total_commands_processed"]) + 1  # This INFO counts too.
+        for line in lines.split("|"):
+            client.ask(*line.split())
+        same((lines, int(client.info("stats")["total_commands_processed"]) - before), (lines, count))
+
+
 def reset(server, client):
     ask_all(client, [["SAVE"], ["CONFIG", "RESETSTAT"]])
     await_fields(client, rdb_saves=0, aof_rewrites=0, lazyfreed_objects=0, expired_subkeys=0,
@@ -186,7 +196,8 @@ def main():
     if not options.without_memory:
         with stopped_at_end(ServerProcess(options.server, "--threads", "1")) as server:
             freed_memory(server)
-    cases = [listeners, clients, many_clients, average_ttl, subexpiry, expired_subkeys, lazy_freeing, disconnections, event_loops, reset]
+    cases = [listeners, clients, many_clients, average_ttl, subexpiry, expired_subkeys, lazy_freeing, disconnections, event_loops,
+             processed_commands, reset]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --threads 2 --enable-debug-command yes".split())) as server:
         for case in cases:
             print(case.__name__, flush=True)
