@@ -35,6 +35,23 @@ BZD_WITH_AES static uint64_t tweak_of(const struct bzd_hash_key *key, uint64_t k
     return bzd_block_low(permute(tweak, key->round_keys + 6));
 }
 
+enum { LANES = 4, STRIPE_SIZE = LANES * 16 };
+
+/**
+ * Hashes whole stripes. Each lane takes every fourth block, so that the processor can overlap the rounds of
+ * the lanes. The results of the lanes are then hashed with other round keys.
+ */
+BZD_WITH_AES static inline bzd_block hash_stripes(const uint64_t (*keys)[2], const uint8_t *data,
+                                                  size_t size) {
+    bzd_block state = bzd_block_load(keys[0]), lanes[LANES] = {state, state, state, state};
+    for (size_t at = 0; at < size; at += STRIPE_SIZE)
+        for (size_t i = 0; i < LANES; i++)
+            lanes[i] = permute(bzd_block_xor(lanes[i], bzd_block_load(data + at + 16 * i)), keys + 1);
+    for (size_t i = 0; i < LANES; i++)
+        state = permute(bzd_block_xor(state, lanes[i]), keys + 6);
+    return state;
+}
+
 BZD_WITH_AES uint64_t bzd_hash_aes(const struct bzd_hash_key *key, unsigned keyspace,
                                    struct bzd_slice bytes) {
     const uint64_t(*keys)[2] = key->round_keys;
@@ -44,6 +61,11 @@ BZD_WITH_AES uint64_t bzd_hash_aes(const struct bzd_hash_key *key, unsigned keys
         state = bzd_block_xor(state, short_block(data, bytes.size));
     } else {
         size_t left = bytes.size;
+        if (left > (size_t)2 * STRIPE_SIZE) {
+            left = (left - 1) % STRIPE_SIZE + 1;
+            state = hash_stripes(keys, data, bytes.size - left);
+            data += bytes.size - left;
+        }
         for (; left > 16; left -= 16, data += 16)
             state = permute(bzd_block_xor(state, bzd_block_load(data)), keys + 1);
         state = bzd_block_xor(state, bzd_block_load(data + left - 16));

@@ -18,6 +18,8 @@
  *     key of up to 16 bytes -> one block X          hash = rounds(X ^ k0) ^ rounds(T ^ k5)
  *     size and keyspace     -> one block T          longer: X = rounds(X ^ next 16 bytes) ...
  *
+ * A key of more than 128 bytes is hashed in four interleaved lanes, except for its last 1 to 64 bytes.
+ *
  * Values are never stored and differ between machines and between databases.
  */
 #ifndef BZD_HASH_H

@@ -58,7 +58,18 @@ static uint64_t reference(const struct bzd_hash_key *key, unsigned keyspace, con
     uint8_t state[16] = {0}, tweak[16] = {0}, block[16] = {0};
     const uint64_t names[2] = {size, keyspace};
     add(state, key->round_keys[0]);
-    for (; size > 16; size -= 16, data += 16) {
+    const size_t striped = size > 128 ? (size - 1) / 64 * 64 : 0;
+    for (size_t first = 0; first < 64 && striped > 0; first += 16) {
+        uint8_t lane[16] = {0};
+        add(lane, key->round_keys[0]);
+        for (size_t at = first; at < striped; at += 64) {
+            add(lane, data + at);
+            permute(key, lane, 1);
+        }
+        add(state, lane);
+        permute(key, state, 6);
+    }
+    for (size -= striped, data += striped; size > 16; size -= 16, data += 16) {
         add(state, data);
         permute(key, state, 1);
     }
@@ -92,11 +103,11 @@ Test(hash, agrees_with_the_standard) {
     bzd_hash_key_init(&key, &secret);
     if (!key.uses_aes)
         return; /* nothing of it runs on this processor: see the next test */
-    uint8_t bytes[80];
+    uint8_t bytes[280];
     for (size_t i = 0; i < sizeof bytes; i++)
         bytes[i] = (uint8_t)(i * 37 + 11);
 
-    for (size_t size = 0; size <= 64; size++)
+    for (size_t size = 0; size <= 258; size += size > 64 && size % 64 == 2 ? 61 : 1)
         for (size_t from = 0; from < 8; from++)
             cr_assert_eq(bzd_hash(&key, size % 16, bzd_slice_of(bytes + from, size)),
                          reference(&key, size % 16, bytes + from, size), "size %zu", size);
@@ -119,7 +130,7 @@ Test(hash, everything_matters) {
     other_secret.words[1] ^= 1;
     bzd_hash_key_init(&key, &secret);
     bzd_hash_key_init(&other, &other_secret);
-    uint8_t bytes[48] = {0};
+    uint8_t bytes[140] = {0};
 
     for (size_t size = 0; size < sizeof bytes; size++) {
         uint64_t hash = bzd_hash(&key, 0, bzd_slice_of(bytes, size));
