@@ -4,7 +4,7 @@
 
 # Look-ups and pages: only these are worth what -O3 adds.
 set(fastest "^api/db_(string[.]|read_many)|^pages/p|^base/hash")
-set(writing "^json/parser|^json/node|^json/traversal|^write/txn|^write/direct|^store/shard|^store/read_view[.]|^collections/editing|request|db_collection_write|^types/value|^api/db_write|^types/type_hash")
+set(writing "^json/parser|^json/node|^json/traversal|^write/txn|^write/direct|^store/shard|^store/read_view[.]|^collections/editing|request|db_collection_write|^types/value|^types/(type_sorted_set|name_index)|^pages/tree[.]|^api/db_write|^types/type_hash")
 set(rare
     "^aggregate/stage_planner|^aggregate/json_values"
     "check"

@@ -103,9 +103,13 @@ struct walk {
     size_t passed;
 };
 
-static void pass(struct walk *walk, struct bzd_slice item) {
+static void pass(struct walk *walk, const struct bzd_tree *tree, struct bzd_slice item) {
+    const struct bzd_value *value = &walk->reading.value;
     struct bzd_decoded decoded;
-    walk->reading.value.type->decode(item, &decoded);
+    if (tree == value->trees)
+        value->type->decode(item, &decoded);
+    else
+        value->type->follow(value->trees, item, &decoded.element);
     walk->passed++;
     if (!bzd_is_past(decoded.element.expire_at_ms, walk->reading.now_ms))
         (void)walk->see(walk->user, &decoded.element);
@@ -116,19 +120,13 @@ static void pass(struct walk *walk, struct bzd_slice item) {
  * page. If pages were merged since the previous call, `hash` may lie in the middle of the page.
  */
 static uint64_t walk_page(struct walk *walk, const struct bzd_tree *tree, uint32_t hash) {
-    const struct bzd_value *value = &walk->reading.value;
     struct bzd_place place;
-    uint8_t scratch[BZD_FOLLOW_SCRATCH];
     bzd_place_at_hash(&place, tree, hash);
     const bool takes_all = hash == 0 || bzd_place_page_begins_at(&place, hash);
     do {
         struct bzd_slice item = bzd_place_item(&place);
-        if (!takes_all && tree->shape->key(place.heap, item) < hash)
-            continue;
-        if (tree != value->trees)
-            item = value->type->follow(value->trees, item, scratch);
-        if (item.data != NULL)
-            pass(walk, item);
+        if (takes_all || tree->shape->key(place.heap, item) >= hash)
+            pass(walk, tree, item);
     } while (place.index + 1 < place.page->head.count && bzd_place_step(&place, false));
     return bzd_place_next_hash(&place);
 }
@@ -146,7 +144,7 @@ static uint64_t walk_by_rank(struct walk *walk, uint64_t rank, size_t count) {
         return 0;
     bzd_place_at_rank(&place, walk->reading.value.trees, rank);
     do {
-        pass(walk, bzd_place_item(&place));
+        pass(walk, walk->reading.value.trees, bzd_place_item(&place));
         if (!bzd_place_step(&place, false))
             return 0;
     } while (walk->passed < count);

@@ -7,8 +7,8 @@
  *     page   a leaf: | head | a tag for each item, if hashed | a size for each item | the items' bytes |
  *            A *tag* is the lowest byte of an item's hash.
  *     intset a root page that holds only integers, in a few bits each; see intset.h
- *     blob   one item that is too long for a page. In its place, the page has the size 255 and a *stub*,
- *            which holds the blob's reference and the item's size.
+ *     blob   one item that is too long for a page, or whose address must stay the same. In its place, the
+ *            page has the size 255 and a *stub*, which holds the blob's reference and the item's size.
  *     alias  a small block that refers to a blob and overrides its first bytes, the *front*. It avoids
  *            copying the blob when the front changes its size, or changes while the blob is shared.
  *

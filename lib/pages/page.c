@@ -39,10 +39,12 @@ static inline size_t sum_of(const uint8_t *sizes, size_t count) {
 /** Returns the sum of bzd_body_size() over `count` size bytes of a page. */
 static __attribute__((noinline)) size_t sum_of_bodies(const uint8_t *sizes, unsigned count) {
     uint64_t sums = 0;
-    for (; count >= 8; count -= 8, sizes += 8)
+    if (count < 2)
+        return count == 0 ? 0 : bzd_body_size(*sizes);
+    for (; count > 8; count -= 8, sizes += 8)
         sums += in_pairs(bzd_body_sizes(bzd_load_u64(sizes)));
-    for (; count > 0; count--)
-        sums += bzd_body_size(*sizes++);
+    /* This word may begin in the page's head, but not in its reference count, which other threads change. */
+    sums += in_pairs(bzd_body_sizes(bzd_load_u64(sizes + count - 8) >> 8 * (8 - count)));
     return (size_t)(sums * UINT64_C(0x0001000100010001) >> 48);
 }
 
@@ -239,7 +241,7 @@ bool bzd_item_assemble(struct bzd_home home, const struct bzd_item *item, uint8_
                        struct bzd_cell *cell_out) {
     size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;
     *cell_out = (struct bzd_cell){body, bzd_item_size_byte(item), (uint8_t)item->hash};
-    if (size >= BZD_BLOB_MARK) {
+    if (cell_out->size == BZD_BLOB_MARK) {
         bzd_ref ref;
         struct bzd_head *blob = bzd_heap_alloc_blob(home.heap, home.arena, size, &ref);
         if (blob == NULL)
@@ -269,7 +271,7 @@ blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const 
 }
 
 size_t bzd_item_weight(const struct bzd_item *item, unsigned flags, size_t blob_weight) {
-    const size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;
+    const size_t size = bzd_item_size_byte(item);
     return index_size(flags) + (size < BZD_BLOB_MARK ? size : BZD_STUB_SIZE + blob_weight);
 }
 

@@ -16,7 +16,8 @@
 struct bzd_item {
     struct bzd_slice parts[3];
     uint32_t hash;       /**< used in a hashed tree; its lowest byte is the tag */
-    uint32_t room;       /**< extra bytes for later items, if this is the first item of its tree */
+    bool needs_blob;     /**< The item is put into a blob even if it would fit into the page. */
+    uint16_t room;       /**< extra bytes for later items, if this is the first item of its tree */
     int64_t deadline_ms; /**< 0 if there is none */
     /**
      * If this is not NULL, the item is an existing blob and `parts` is unused. bzd_page_put() then takes over
@@ -28,7 +29,7 @@ struct bzd_item {
 /** Returns the size of an item, or ::BZD_BLOB_MARK if it needs a blob. */
 static inline uint8_t bzd_item_size_byte(const struct bzd_item *item) {
     const size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;
-    return size < BZD_BLOB_MARK ? (uint8_t)size : BZD_BLOB_MARK;
+    return size < BZD_BLOB_MARK && !item->needs_blob ? (uint8_t)size : BZD_BLOB_MARK;
 }
 
 /** An item as it is stored in a page. */

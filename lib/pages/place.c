@@ -284,9 +284,30 @@ static __attribute__((noinline)) void prefetch_blobs(const struct bzd_heap *heap
             bzd_prefetch(bzd_heap_head(heap, bzd_stub_ref(body)) + 1);
 }
 
-bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
+/** Moves to the beginning of the last page whose first item is before a bound, or else of the first page. */
+static __attribute__((noinline)) void enter_page_of(struct bzd_place *place, const struct bzd_tree *tree,
+                                                    const struct bzd_bound *bound) {
     for (struct bzd_node *node = enter_root(place, tree); node != NULL;)
         node = enter_child(place, node, last_before(place->heap, node, bound));
+}
+
+bool bzd_place_at_blob(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
+    bzd_prefetch(bound->bytes.data);
+    enter_page_of(place, tree, bound);
+    const uint8_t *sizes = bzd_page_sizes(place->page), *body = place->body;
+    for (unsigned i = 0; i < place->page->head.count; body += bzd_body_size(sizes[i++])) {
+        const struct bzd_slice item = bzd_cell_bytes(place->heap, body, sizes[i]);
+        if ((uintptr_t)bound->bytes.data - (uintptr_t)item.data < item.size) {
+            place->index = i;
+            place->body = body;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
+    enter_page_of(place, tree, bound);
     if (place->page == NULL)
         return false;
     bzd_page_prefetch(place->page);

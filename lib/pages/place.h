@@ -23,6 +23,8 @@
 
 enum { BZD_TREE_DEPTH_MAX = 12 };
 
+struct bzd_tree;
+
 struct bzd_shape {
     bool is_hashed;
     bool starts_compact; /**< a new tree of this hashed shape is compact */
@@ -31,6 +33,8 @@ struct bzd_shape {
     uint64_t (*key)(const struct bzd_heap *heap, struct bzd_slice item); /**< NULL if items have no keys */
     /** Returns 0 for an item without a deadline. It is NULL if no item has one. */
     int64_t (*deadline)(struct bzd_slice item);
+    /** bzd_tree_tidy() calls this function after it has moved an item that is in a blob. It may be NULL. */
+    void (*blob_moved)(const struct bzd_tree *tree, uintptr_t old_address, struct bzd_slice item);
 };
 
 struct bzd_tree {
@@ -131,6 +135,13 @@ struct bzd_bound {
  * false.
  */
 bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound);
+
+/**
+ * Moves to the item whose blob contains the address `bound->bytes.data`, without reading the other blobs of
+ * its page. That must be the last item before the bound. Returns false if it is not in the tree, which must
+ * not be empty.
+ */
+bool bzd_place_at_blob(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound);
 
 /** Counts the items that `is_before` puts before a bound, by binary search. The keys are ignored. */
 uint64_t bzd_tree_count_before(const struct bzd_tree *tree, const struct bzd_bound *bound);

@@ -59,10 +59,8 @@ static void renew_due(const struct bzd_place *place, int64_t due_ms) {
 }
 
 /** Returns true if the item at a place has a deadline. */
-static bool has_deadline(struct bzd_tree *tree, const struct bzd_place *place) {
-    if (tree->shape->deadline == NULL)
-        return false;
-    const struct bzd_page *page = bzd_heap_at(place->heap, *bzd_tree_link(tree, place, place->depth));
+static bool has_deadline(const struct bzd_tree *tree, const struct bzd_place *place) {
+    const struct bzd_page *page = place->page;
     return (page->head.flags & BZD_HAS_DEADLINES) != 0 &&
            tree->shape->deadline(bzd_cell_bytes(place->heap, bzd_page_body(page, place->index),
                                                 bzd_page_sizes(page)[place->index])) != 0;
@@ -79,20 +77,24 @@ static void note_lost_deadline(struct bzd_tree *tree, const struct bzd_place *pl
 
 /** Returns the memory of the page of a place, including only the blobs of `count` items at the place. It
  * returns 0 for a root, because no node keeps its bytes. */
-static uint64_t bytes_at(const struct bzd_place *place, bzd_ref page, unsigned count) {
-    return place->depth > 0 ? bzd_page_bytes_with(bzd_heap_at(place->heap, page), place->index, count) : 0;
+static inline uint64_t bytes_at(const struct bzd_place *place, const struct bzd_page *page, unsigned count) {
+    if (place->depth == 0)
+        return 0;
+    return (page->head.flags & BZD_HAS_BLOBS) != 0 ? bzd_page_bytes_with(page, place->index, count)
+                                                   : page->block_size;
 }
 
-/** Writes an item at a place whose path is not shared. */
-static blitzdb_status put(struct bzd_tree *tree, const struct bzd_place *place, bool replaces,
+/** Writes an item at a place whose path is not shared. The place follows its page if that moves. */
+static blitzdb_status put(struct bzd_tree *tree, struct bzd_place *place, bool replaces,
                           const struct bzd_item *item) {
     bzd_ref *link = bzd_tree_link(tree, place, place->depth);
-    const uint64_t old_bytes = bytes_at(place, *link, replaces);
+    const uint64_t old_bytes = bytes_at(place, place->page, replaces);
     const bool loses_deadline = replaces && item->deadline_ms == 0 && has_deadline(tree, place);
     blitzdb_status status = bzd_page_put(tree->home, link, place->index, replaces, item);
     if (status != BLITZDB_OK)
         return status;
-    const uint64_t bytes = bytes_at(place, *link, 1) - old_bytes;
+    place->page = bzd_heap_at(place->heap, *link);
+    const uint64_t bytes = bytes_at(place, place->page, 1) - old_bytes;
     if (!replaces || bytes != 0)
         note_page_change(tree, place, !replaces, bytes);
     if (item->deadline_ms != 0)
@@ -142,16 +144,18 @@ blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, c
 
 blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item) {
     /* The item may lie in a shared page, which its other owners could free once this tree has copied it. */
-    bzd_ref held = 0;
-    for (unsigned level = 0; level <= place->depth && held == 0; level++) {
-        bzd_ref ref = *bzd_tree_link(tree, place, level);
-        if (bzd_head_is_shared(bzd_heap_head(place->heap, ref)))
-            held = ref;
-        else if (level < place->depth)
-            place->nodes[level] = bzd_heap_at(place->heap, ref);
+    bzd_ref held = tree->root;
+    for (unsigned level = 0;; level++) {
+        void *block = bzd_heap_at(place->heap, held);
+        if (bzd_head_is_shared(block))
+            break;
+        if (level == place->depth) {
+            place->page = block;
+            return put(tree, place, true, item);
+        }
+        place->nodes[level] = block;
+        held = bzd_node_refs(block)[place->slots[level]];
     }
-    if (held == 0)
-        return put(tree, place, true, item);
     bzd_heap_retain(place->heap, held);
     blitzdb_status status = bzd_tree_own(tree, place);
     if (status == BLITZDB_OK)
@@ -247,12 +251,13 @@ static uint64_t remove_some(struct bzd_tree *tree, const struct bzd_place *place
     }
     unsigned removed = count < left ? (unsigned)count : left;
     bzd_ref *link = bzd_tree_link(tree, place, place->depth);
-    const uint64_t old_bytes = bytes_at(place, *link, removed);
+    const uint64_t old_bytes = bytes_at(place, place->page, removed);
     bzd_page_remove(tree->home, link, place->index, removed);
     if (loses_deadline)
         note_lost_deadline(tree, place);
     if (place->depth > 0) {
-        note_page_change(tree, place, 0 - (uint64_t)removed, bytes_at(place, *link, 0) - old_bytes);
+        note_page_change(tree, place, 0 - (uint64_t)removed,
+                         bytes_at(place, bzd_heap_at(place->heap, *link), 0) - old_bytes);
         bzd_tree_merge(tree, place, place->depth);
     }
     return removed;

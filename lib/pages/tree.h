@@ -20,7 +20,8 @@ blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place);
 
 /**
  * Inserts an item before a place or, in a hashed tree, into the place's page. It may return NO_MEMORY, or
- * TOO_LARGE at 2^32 - 1 items.
+ * TOO_LARGE at 2^32 - 1 items. Unless the tree was empty, the place then has the page and the index of the
+ * new item.
  */
 blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item);
 /**

@@ -115,14 +115,14 @@ static __attribute__((noinline)) blitzdb_status insert_run(struct bzd_tree *tree
     struct bzd_place place;
     struct bzd_item *items = page.items;
     size_t most = source->count - load->next;
+    if (!tree->shape->is_hashed && (most = source->seek(source->user, load->next, &place)) == 0)
+        return BLITZDB_NO_MEMORY;
     items[0] = source->at(source->user, load->next, page.scratch[0]);
     uint64_t last_hash = UINT64_MAX;
     if (tree->shape->is_hashed) {
         bzd_place_at_hash(&place, tree, items[0].hash);
         place.index = place.page->head.count;
         last_hash = bzd_place_next_hash(&place) - 1;
-    } else if ((most = source->seek(source->user, load->next, &place)) == 0) {
-        return BLITZDB_NO_MEMORY;
     }
     const struct bzd_page_limit limit = bzd_tree_page_limit(tree->shape, place.depth == 0, false);
     unsigned count = 1;

@@ -8,7 +8,7 @@
 #include "pages/place.h"
 
 /** The bytes of an item that a source may have to compute, because they are not stored anywhere. */
-enum { BZD_ITEM_SCRATCH = 16 };
+enum { BZD_ITEM_SCRATCH = 32 };
 
 /** The items to add. None has a deadline. */
 struct bzd_item_source {
@@ -19,7 +19,8 @@ struct bzd_item_source {
     const void *user;
     /**
      * Finds the insert position of item `index` in a tree that is neither empty nor hashed. Returns how many
-     * consecutive items, beginning with that item, belong at this position, or 0 if there is no memory.
+     * consecutive items, beginning with that item, belong at this position, or 0 if there is no memory. The
+     * item is fetched after this call.
      */
     size_t (*seek)(const void *user, size_t index, struct bzd_place *place_out);
 };

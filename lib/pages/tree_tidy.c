@@ -44,7 +44,8 @@ static size_t move_alias(struct bzd_heap *heap, uint8_t *stub) {
     return size;
 }
 
-static size_t move_blobs(struct bzd_heap *heap, struct bzd_page *page) {
+static size_t move_blobs(const struct bzd_tree *tree, struct bzd_page *page) {
+    struct bzd_heap *heap = tree->home.heap;
     const uint8_t *sizes = bzd_page_sizes(page);
     uint8_t *body = page->bytes + (bzd_page_bodies(page) - page->bytes);
     size_t bytes = 0;
@@ -56,9 +57,14 @@ static size_t move_blobs(struct bzd_heap *heap, struct bzd_page *page) {
             bytes += move_alias(heap, body);
             continue;
         }
+        const uintptr_t old_address = (uintptr_t)(bzd_heap_head(heap, ref) + 1);
         if (bzd_heap_head(heap, ref)->size == 0) /* A blob with a surplus has its own mapping. */
             bytes += move_block(heap, &ref, sizeof(struct bzd_head) + bzd_stub_size(body));
+        if (ref == bzd_stub_ref(body))
+            continue;
         (void)bzd_put_u48(body, ref);
+        if (tree->shape->blob_moved != NULL)
+            tree->shape->blob_moved(tree, old_address, bzd_cell_bytes(heap, body, BZD_BLOB_MARK));
     }
     return bytes;
 }
@@ -76,7 +82,7 @@ size_t bzd_tree_tidy(struct bzd_tree *tree, uint64_t *rank) {
             break;
         if (level == place.depth) {
             bytes += move_block(heap, link, place.page->block_size);
-            bytes += move_blobs(heap, bzd_heap_at(heap, *link));
+            bytes += move_blobs(tree, bzd_heap_at(heap, *link));
         } else if (place.slots[level] == 0) {
             bytes += move_block(heap, link, bzd_node_size(place.nodes[level]->capacity));
             place.nodes[level] = bzd_heap_at(heap, *link);

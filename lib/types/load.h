@@ -21,8 +21,11 @@ struct bzd_load {
      */
     const blitzdb_element **by_hash; /**< in the order of their hashes */
     const blitzdb_element **order;   /**< in the order in which they came; `load` may change that */
-    const blitzdb_element **spare;   /**< free for `load` to use */
     /* The remaining arrays have one slot for each of `elements`. */
+    union { /* This array is free for `load` to use, with either type. */
+        const blitzdb_element **spare;
+        const void **addresses;
+    };
     uint32_t *hashes; /**< the hashes of the names */
     uint32_t *marks;  /**< free for `load` to use */
     bool *is_repeat;  /**< The name is in an earlier element or already in the collection. */

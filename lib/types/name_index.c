@@ -2,34 +2,47 @@
 
 #include "pages/tree_bulk.h"
 
-enum { HASH_SIZE = 4, SEPARATOR_AT = HASH_SIZE + 8 + 1 };
-/* Names are truncated at multiples of CHUNK bytes, so that few insertions have to lengthen a separator. */
-enum { CHUNK = 16 };
-/* The byte before a separator has this flag, and the number of omitted chunks. */
-enum { IS_WHOLE_NAME = 0x80, SAMPLE_MAX = (IS_WHOLE_NAME - 1) * CHUNK };
-/* A separator up to this size omits nothing, because that would save too little to look up the sample. */
+enum {
+    HASH_SIZE = 4,
+    NAME_AT = HASH_SIZE + 8 + 1,
+    ADDRESS_AT = NAME_AT + 4,
+    FRONT_MAX = ADDRESS_AT + sizeof(void *)
+};
+/* Up to this size, a copy of a name takes less memory than a blob and an address. */
 enum { SHORT_NAME_MAX = 40 };
-/* A whole name spares ZSCORE and ZSCAN a search, so only a name that needs a blob is truncated. */
-enum { WHOLE_NAME_MAX = BZD_BLOB_MARK - 1 - SEPARATOR_AT };
+/* Each change of the score replaces a blob, so a member that changes stays in its page up to this size. */
+enum { CHANGING_NAME_MAX = 96 };
+/* A name of this size is always in a blob, because its copy would not fit into a page of the index. */
+enum { LONG_NAME_MIN = BZD_BLOB_MARK - NAME_AT };
 
-/* These two scores are not numbers. They sort before and after those of all members. */
+_Static_assert(FRONT_MAX <= (int)BZD_ITEM_SCRATCH, "A bulk load encodes items in its scratch space.");
+
+/* This score is not a number. It sorts before those of all members. */
 #define BEFORE_ALL_BITS UINT64_MAX
-#define SAMPLE_BITS (UINT64_MAX >> 1)
 
 /* -- Items ------------------------------------------------------------------------------------------- */
 
-/** A decoded item. The bound has the key of the score, and the stored bytes of the separator. */
-struct separator {
-    struct bzd_bound bound;
-    struct bzd_slice omitted;
-};
-
-static inline struct bzd_slice bytes_from(struct bzd_slice bytes, size_t offset) {
-    return bzd_slice_of((const uint8_t *)bytes.data + offset, bytes.size - offset);
+enum bzd_name_kind bzd_name_index_choose_kind(size_t name_size, bool is_tied, bool is_new) {
+    if (!is_tied)
+        return name_size < LONG_NAME_MIN ? BZD_NAME_ABSENT : BZD_NAME_ADDRESS;
+    return name_size <= (is_new ? SHORT_NAME_MAX : CHANGING_NAME_MAX) ? BZD_NAME_COPY : BZD_NAME_ADDRESS;
 }
 
-static inline struct bzd_slice first_bytes(struct bzd_slice bytes, size_t size_max) {
-    return bzd_slice_of(bytes.data, bytes.size < size_max ? bytes.size : size_max);
+/** Returns the kind of item that the member at a place of the ordered tree has at least. */
+static inline enum bzd_name_kind known_kind(const struct bzd_place *place) {
+    if (bzd_page_sizes(place->page)[place->index] == BZD_BLOB_MARK)
+        return BZD_NAME_ADDRESS;
+    return (*place->body & NAME_IS_INDEXED) != 0 ? BZD_NAME_COPY : BZD_NAME_ABSENT;
+}
+
+/** Returns the item at a place of the index, which has no blobs. */
+static inline struct bzd_slice index_item(const struct bzd_place *place) {
+    return bzd_slice_of(place->body, bzd_page_sizes(place->page)[place->index]);
+}
+
+static inline enum bzd_name_kind name_kind_of(struct bzd_slice item) {
+    return item.size >= NAME_AT ? (enum bzd_name_kind)((const uint8_t *)item.data)[NAME_AT - 1]
+                                : BZD_NAME_ABSENT;
 }
 
 static inline uint64_t score_bits_of(struct bzd_slice item) {
@@ -37,98 +50,46 @@ static inline uint64_t score_bits_of(struct bzd_slice item) {
     return load_score((const uint8_t *)item.data + HASH_SIZE, room < 8 ? room : 8, room);
 }
 
-static inline unsigned flags_of(struct bzd_slice item) {
-    return item.size >= SEPARATOR_AT ? ((const uint8_t *)item.data)[SEPARATOR_AT - 1] : 0;
-}
-
-static inline size_t omitted_size_of(struct bzd_slice item) {
-    return (size_t)(flags_of(item) & (IS_WHOLE_NAME - 1)) * CHUNK;
-}
-
 /** Moves to the first item with a hash at or after `index` in the page. Returns false if there is none. */
 static inline bool match_hash(struct bzd_place *place, unsigned index, uint32_t hash) {
     for (; bzd_place_match(place, index, hash); index = place->index + 1)
-        if (bzd_load_u32(bzd_place_item(place).data) == hash)
+        if (bzd_load_u32(place->body) == hash)
             return true;
     return false;
 }
 
-/** Returns the sample, which is empty if the index has none. */
-static struct bzd_slice find_sample(const struct bzd_tree *trees) {
-    struct bzd_place place;
-    bzd_place_at_hash(&place, &trees[NAME_INDEX], 0);
-    for (unsigned i = 0; match_hash(&place, i, 0); i = place.index + 1)
-        if (score_bits_of(bzd_place_item(&place)) == SAMPLE_BITS)
-            return bytes_from(bzd_place_item(&place), SEPARATOR_AT);
-    return bzd_slice_of(NULL, 0);
-}
-
-static int compare_with_separator(struct bzd_slice name, const struct separator *separator) {
-    if (separator->omitted.size > 0) {
-        const int order = bzd_slice_compare(first_bytes(name, separator->omitted.size), separator->omitted);
-        if (order != 0)
-            return order;
-        name = bytes_from(name, separator->omitted.size);
+/** Decodes an item. An absent name is returned as an empty one, which sorts before all others. */
+static inline struct member decode_item(struct bzd_slice item) {
+    const uint8_t *bytes = item.data;
+    struct member member = {.bits = score_bits_of(item)};
+    if (name_kind_of(item) == BZD_NAME_COPY) {
+        member.name = bzd_slice_of(bytes + NAME_AT, item.size - NAME_AT);
+    } else if (name_kind_of(item) == BZD_NAME_ADDRESS) {
+        member.name.size = bzd_load_u32(bytes + NAME_AT);
+        memcpy((void *)&member.name.data, bytes + ADDRESS_AT, sizeof member.name.data);
     }
-    return bzd_slice_compare(name, separator->bound.bytes);
+    return member;
 }
 
-static bool is_before_separator(const struct bzd_bound *bound, struct bzd_slice item) {
-    return compare_with_separator(member_of(item).name, (const struct separator *)bound) < 0;
-}
-
-static inline void decode_separator(const struct bzd_tree *trees, struct bzd_slice item,
-                                    struct separator *out) {
-    out->bound = (struct bzd_bound){key_of_bits(score_bits_of(item)), is_before_separator,
-                                    bytes_from(item, item.size < SEPARATOR_AT ? item.size : SEPARATOR_AT)};
-    out->omitted.size = omitted_size_of(item);
-    out->omitted.data = out->omitted.size > 0 ? find_sample(trees).data : NULL;
-}
-
-/** Returns the size of the whole chunks with which both names begin. */
-static size_t common_size(struct bzd_slice name, struct bzd_slice other) {
-    size_t size = 0;
-    while (size + CHUNK <= name.size && size + CHUNK <= other.size &&
-           bzd_words_equal((const uint8_t *)name.data + size, (const uint8_t *)other.data + size, CHUNK))
-        size += CHUNK;
-    return size;
-}
-
-uint32_t bzd_name_index_separator_size(struct bzd_slice name, struct bzd_slice neighbour) {
-    const size_t size = name.size > WHOLE_NAME_MAX ? common_size(name, neighbour) + CHUNK : name.size;
-    return (uint32_t)(size + CHUNK / 2 < name.size ? size : name.size);
-}
-
-static inline uint32_t needed_size(struct member member, struct member neighbour) {
-    return member.bits == neighbour.bits ? bzd_name_index_separator_size(member.name, neighbour.name) : 0;
-}
-
-/** Encodes an item. `sample` is used only while the index is empty, and otherwise the sample is looked up. */
-static inline struct bzd_item encode_item(const struct bzd_tree *trees, struct member member, uint32_t hash,
-                                          size_t separator_size, struct bzd_slice sample,
-                                          uint8_t front[SEPARATOR_AT]) {
+static inline struct bzd_item encode_item(struct member member, uint32_t hash, enum bzd_name_kind kind,
+                                          uint8_t front[FRONT_MAX]) {
     const size_t size = HASH_SIZE + put_score(bzd_put_u32(front, hash), member.bits);
     struct bzd_item item = {.parts = {{front, size}}, .hash = hash};
-    if (separator_size == 0)
-        return item;
-    const struct bzd_slice separator = {member.name.data, separator_size};
-    const size_t omitted_size =
-        separator_size <= SHORT_NAME_MAX
-            ? 0
-            : common_size(separator, trees[NAME_INDEX].root != 0 ? find_sample(trees) : sample);
-    front[SEPARATOR_AT - 1] =
-        (uint8_t)(omitted_size / CHUNK | (separator_size == member.name.size ? IS_WHOLE_NAME : 0));
-    item.parts[0].size = SEPARATOR_AT;
-    item.parts[1] = bytes_from(separator, omitted_size);
+    front[NAME_AT - 1] = (uint8_t)kind;
+    if (kind == BZD_NAME_COPY) {
+        item.parts[0].size = NAME_AT;
+        item.parts[1] = member.name;
+    } else if (kind == BZD_NAME_ADDRESS) {
+        item.parts[0].size = FRONT_MAX;
+        (void)bzd_put_u32(front + NAME_AT, (uint32_t)member.name.size);
+        memcpy(front + ADDRESS_AT, (const void *)&member.name.data, sizeof member.name.data);
+    }
     return item;
 }
 
-struct bzd_index_item_sizes bzd_name_index_sizes(const struct bzd_found *found) {
-    const struct bzd_slice item = bzd_place_item(&found->places[NAME_INDEX]);
-    if (item.size < SEPARATOR_AT)
-        return (struct bzd_index_item_sizes){.item_min = (uint32_t)item.size};
-    return (struct bzd_index_item_sizes){.separator =
-                                             (uint32_t)(omitted_size_of(item) + item.size - SEPARATOR_AT)};
+struct bzd_index_item_format bzd_name_index_format(const struct bzd_found *found) {
+    const struct bzd_slice item = index_item(&found->places[NAME_INDEX]);
+    return (struct bzd_index_item_format){name_kind_of(item), item.size < NAME_AT ? (uint32_t)item.size : 0};
 }
 
 /* -- Searching --------------------------------------------------------------------------------------- */
@@ -151,17 +112,28 @@ static inline struct bzd_place *enter_page(const struct bzd_tree *trees, struct 
     return &out->places[NAME_INDEX];
 }
 
+/**
+ * Returns true if an item leads to a name. It searches the ordered tree only with `needs_place`, or if the
+ * item has no name.
+ */
+static inline bool leads_to(const struct bzd_tree *trees, struct bzd_slice item, struct bzd_slice name,
+                            bool needs_place, struct bzd_place *place_out) {
+    const struct member indexed = decode_item(item);
+    if (!needs_place && name_kind_of(item) != BZD_NAME_ABSENT)
+        return bzd_slice_equal(indexed.name, name);
+    const struct bzd_bound bound = {key_of_bits(indexed.bits), is_at_most, indexed.name};
+    const bool is_found = name_kind_of(item) == BZD_NAME_ADDRESS
+                              ? bzd_place_at_blob(place_out, &trees[MEMBERS], &bound)
+                              : seek_member(place_out, trees, indexed);
+    return is_found && has_name(place_out, name);
+}
+
 bool bzd_name_index_find(const struct bzd_tree *trees, struct bzd_slice name, bool needs_place,
                          struct bzd_found *out) {
-    struct bzd_place *place = enter_page(trees, name, out), *member_place = &out->places[MEMBERS];
+    struct bzd_place *place = enter_page(trees, name, out);
     for (unsigned i = 0; match_hash(place, i, out->hash); i = place->index + 1) {
-        const struct bzd_slice item = bzd_place_item(place);
-        struct separator separator;
-        decode_separator(trees, item, &separator);
-        if (!needs_place && (flags_of(item) & IS_WHOLE_NAME) != 0
-                ? compare_with_separator(name, &separator) == 0
-                : bzd_place_at_bound(member_place, &trees[MEMBERS], &separator.bound) &&
-                      has_name(member_place, name)) {
+        const struct bzd_slice item = index_item(place);
+        if (leads_to(trees, item, name, needs_place, &out->places[MEMBERS])) {
             out->it.element = (blitzdb_element){
                 .data = name.data, .size = name.size, .score = bzd_double_of_bits(score_bits_of(item))};
             return true;
@@ -172,91 +144,81 @@ bool bzd_name_index_find(const struct bzd_tree *trees, struct bzd_slice name, bo
 
 /** The members after `previous`, up to and including `last`. */
 struct member_range {
-    const struct bzd_tree *trees;
     struct member previous, last;
 };
 
-static inline bool sorts_before(const struct member *member, const struct separator *separator) {
-    const uint64_t key = key_of_bits(member->bits);
-    return key != separator->bound.key ? key < separator->bound.key
-                                       : compare_with_separator(member->name, separator) < 0;
+static inline bool sorts_before(const struct member *left, const struct member *right) {
+    return left->bits != right->bits ? key_of_bits(left->bits) < key_of_bits(right->bits)
+                                     : bzd_slice_compare(left->name, right->name) < 0;
 }
 
 /** Returns true if an item leads to a member of a range. */
 static bool leads_into(const void *user, struct bzd_slice item) {
     const struct member_range *range = user;
-    struct separator separator;
-    decode_separator(range->trees, item, &separator);
-    return sorts_before(&range->previous, &separator) && !sorts_before(&range->last, &separator);
+    const struct member indexed = decode_item(item);
+    return sorts_before(&range->previous, &indexed) && !sorts_before(&range->last, &indexed);
 }
 
 bool bzd_name_index_find_item(const struct bzd_tree *trees, const struct bzd_place *member_place,
                               struct bzd_found *out) {
-    const struct member_range range = {trees, previous_member(member_place),
+    const struct member_range range = {previous_member(member_place),
                                        member_of(bzd_place_item(member_place))};
     struct bzd_place *place = enter_page(trees, range.last.name, out);
     for (unsigned i = 0; (out->is_there = match_hash(place, i, out->hash)); i = place->index + 1)
-        if (leads_into(&range, bzd_place_item(place)))
+        if (leads_into(&range, index_item(place)))
             break;
     return out->is_there;
 }
 
-struct bzd_slice bzd_name_index_follow(const struct bzd_tree *trees, struct bzd_slice item,
-                                       uint8_t scratch[BZD_FOLLOW_SCRATCH]) {
-    struct separator separator;
+void bzd_name_index_follow(const struct bzd_tree *trees, struct bzd_slice item, blitzdb_element *member_out) {
+    struct member member = decode_item(item);
     struct bzd_place place;
-    decode_separator(trees, item, &separator);
-    const size_t size = 1 + 8 + separator.omitted.size + separator.bound.bytes.size;
-    if ((flags_of(item) & IS_WHOLE_NAME) != 0 && size <= BZD_FOLLOW_SCRATCH) {
-        scratch[0] = 8;
-        memcpy(scratch + 1, bytes_from(item, HASH_SIZE).data, 8);
-        if (separator.omitted.data != NULL)
-            memcpy(scratch + 1 + 8, separator.omitted.data, separator.omitted.size);
-        memcpy(scratch + 1 + 8 + separator.omitted.size, separator.bound.bytes.data,
-               separator.bound.bytes.size);
-        return bzd_slice_of(scratch, size);
-    }
-    return bzd_place_at_bound(&place, &trees[MEMBERS], &separator.bound) ? bzd_place_item(&place)
-                                                                         : bzd_slice_of(NULL, 0);
+    if (name_kind_of(item) == BZD_NAME_ABSENT && seek_member(&place, trees, member))
+        member = member_of(bzd_place_item(&place));
+    *member_out = (blitzdb_element){
+        .data = member.name.data, .size = member.name.size, .score = bzd_double_of_bits(member.bits)};
 }
 
 /* -- Changing ---------------------------------------------------------------------------------------- */
 
 blitzdb_status bzd_name_index_put(struct bzd_tree *trees, struct member member,
-                                  struct bzd_index_item_sizes sizes, struct bzd_found *found) {
-    uint8_t front[SEPARATOR_AT];
-    struct bzd_item item =
-        encode_item(trees, member, found->hash, sizes.separator, bzd_slice_of(NULL, 0), front);
-    if (item.parts[0].size < sizes.item_min)
-        item.parts[0].size = sizes.item_min;
+                                  struct bzd_index_item_format format, struct bzd_found *found) {
+    uint8_t front[FRONT_MAX];
+    struct bzd_item item = encode_item(member, found->hash, format.kind, front);
+    if (item.parts[0].size < format.size_min)
+        item.parts[0].size = format.size_min;
     if (found->is_there)
         return bzd_tree_replace(&trees[NAME_INDEX], &found->places[NAME_INDEX], &item);
     return bzd_tree_insert(&trees[NAME_INDEX], &found->places[NAME_INDEX], &item);
 }
 
-static inline void raise_to(uint32_t *size, uint32_t size_min) {
-    *size = *size < size_min ? size_min : *size;
-}
-
 blitzdb_status bzd_name_index_prepare_insert(struct bzd_tree *trees, const struct bzd_place *place,
-                                             struct member member, uint32_t *separator_size) {
-    const struct member previous = previous_member(place);
-    raise_to(separator_size, needed_size(member, previous));
-    if (place->index == place->page->head.count)
+                                             uint64_t score_bits, bool *is_tied_out) {
+    *is_tied_out = previous_member(place).bits == score_bits;
+    if (*is_tied_out || place->index == place->page->head.count)
         return BLITZDB_OK;
     const struct member next = member_of(bzd_place_item(place));
-    if (next.bits != member.bits)
+    if (next.bits != score_bits)
         return BLITZDB_OK;
-    /* A first member needs no separator, but in descending order the next insertion would add one. */
-    raise_to(separator_size, needed_size(member, next));
-    const struct bzd_index_item_sizes sizes = {.separator = needed_size(next, member)};
+    /* A first member needs no name, but in descending order the next insertion would add it. */
+    *is_tied_out = true;
     struct bzd_found found;
-    /* The first two tests prove without a lookup that the next member's separator is long enough. */
-    if (is_name_indexed(place) || needed_size(next, previous) >= sizes.separator ||
-        !bzd_name_index_find_item(trees, place, &found) ||
-        bzd_name_index_sizes(&found).separator >= sizes.separator)
+    if (known_kind(place) != BZD_NAME_ABSENT || !bzd_name_index_find_item(trees, place, &found) ||
+        bzd_name_index_format(&found).kind != BZD_NAME_ABSENT)
         return BLITZDB_OK;
-    return bzd_name_index_put(trees, next, sizes, &found);
+    return bzd_name_index_put(trees, next, (struct bzd_index_item_format){.kind = BZD_NAME_COPY}, &found);
+}
+
+/* The page can be changed in place. Another set that could still read it would also own the blob, which would
+ * then not have moved. */
+void bzd_name_index_blob_moved(const struct bzd_tree *trees, uintptr_t old_address, struct bzd_slice item) {
+    const struct bzd_slice name = member_of(item).name;
+    struct bzd_found found;
+    struct bzd_place *place = enter_page(trees, name, &found);
+    for (unsigned i = 0; match_hash(place, i, found.hash); i = place->index + 1)
+        if ((uintptr_t)decode_item(index_item(place)).name.data - old_address < item.size)
+            memcpy((uint8_t *)(uintptr_t)place->body + ADDRESS_AT, (const void *)&name.data,
+                   sizeof name.data);
 }
 
 blitzdb_status bzd_name_index_cut(struct bzd_tree *trees, struct bzd_place *place, uint64_t rank,
@@ -265,7 +227,7 @@ blitzdb_status bzd_name_index_cut(struct bzd_tree *trees, struct bzd_place *plac
     enum { SCANNED_SHARE = 10 };
     if (count > BZD_NAME_INDEX_FEW &&
         count >= bzd_tree_count(place->heap, trees[MEMBERS].root) / SCANNED_SHARE) {
-        struct member_range range = {.trees = trees, .previous = previous_member(place)};
+        struct member_range range = {.previous = previous_member(place)};
         bzd_place_at_rank(place, &trees[MEMBERS], rank + count - 1);
         range.last = member_of(bzd_place_item(place));
         return bzd_tree_filter(&trees[NAME_INDEX], leads_into, &range);
@@ -287,64 +249,49 @@ void bzd_name_index_drop(struct bzd_tree *trees) {
     trees[NAME_INDEX].root = 0;
 }
 
-/** Chooses the name of the middle member as the sample, or nothing if that name is short. */
-static struct bzd_slice choose_sample(const struct bzd_tree *trees) {
-    struct bzd_place place;
-    bzd_place_at_rank(&place, &trees[MEMBERS], bzd_tree_count(trees->home.heap, trees[MEMBERS].root) / 2);
-    const struct bzd_slice name = member_of(bzd_place_item(&place)).name;
-    return first_bytes(name, name.size > SHORT_NAME_MAX ? SAMPLE_MAX : 0);
-}
-
-static blitzdb_status add_sample(struct bzd_tree *trees, struct bzd_slice sample) {
-    uint8_t front[SEPARATOR_AT] = {0};
-    struct bzd_place place;
-    if (sample.size == 0)
-        return BLITZDB_OK;
-    (void)put_score(front + HASH_SIZE, SAMPLE_BITS);
-    bzd_place_at_hash(&place, &trees[NAME_INDEX], 0);
-    return bzd_tree_insert(&trees[NAME_INDEX], &place,
-                           &(struct bzd_item){.parts = {{front, sizeof front}, sample}});
-}
-
 void bzd_name_index_build(struct bzd_tree *trees) {
     struct bzd_place place;
     struct bzd_found found = {.is_there = false};
-    blitzdb_status status = add_sample(trees, choose_sample(trees));
+    blitzdb_status status = BLITZDB_OK;
     bzd_place_at_rank(&place, &trees[MEMBERS], 0);
     while (status == BLITZDB_OK) {
         const struct member member = member_of(bzd_place_item(&place));
-        const struct bzd_index_item_sizes sizes = {
-            .separator = is_name_indexed(&place) ? (uint32_t)member.name.size
-                                                 : needed_size(member, previous_member(&place))};
+        struct bzd_index_item_format format = {.kind = known_kind(&place)};
+        if (format.kind == BZD_NAME_ABSENT && previous_member(&place).bits == member.bits)
+            format.kind = BZD_NAME_COPY;
         (void)enter_page(trees, member.name, &found);
-        status = bzd_name_index_put(trees, member, sizes, &found);
+        status = bzd_name_index_put(trees, member, format, &found);
         if (status == BLITZDB_OK && !bzd_place_step(&place, false))
             return;
     }
     bzd_name_index_drop(trees);
 }
 
-struct index_load {
-    const struct bzd_load *members;
-    struct bzd_slice new_sample; /**< It is empty if the index exists already. */
-};
+/** Finds the names of a load that are in blobs. Members that were loaded side by side need no search. */
+static void find_addresses(const struct bzd_load *load) {
+    struct bzd_place place = {0};
+    for (size_t i = 0; i < load->taken; i++) {
+        const size_t at = bzd_load_index(load, load->order[i]);
+        const struct member member = member_of_element(load->order[i]);
+        if (load->marks[at] != BZD_NAME_ADDRESS)
+            continue;
+        if (place.page == NULL || !bzd_place_step(&place, false) || !has_name(&place, member.name))
+            (void)seek_member(&place, load->trees, member);
+        load->addresses[at] = member_of(bzd_place_item(&place)).name.data;
+    }
+}
 
 static struct bzd_item index_item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
-    const struct index_load *load = user;
-    const struct bzd_load *members = load->members;
-    const size_t at = bzd_load_index(members, members->by_hash[index]);
-    return encode_item(members->trees, member_of_element(&members->elements[at]), members->hashes[at],
-                       members->marks[at], load->new_sample, scratch);
+    const struct bzd_load *load = user;
+    const size_t at = bzd_load_index(load, load->by_hash[index]);
+    struct member member = member_of_element(&load->elements[at]);
+    if (load->marks[at] == BZD_NAME_ADDRESS)
+        member.name.data = load->addresses[at];
+    return encode_item(member, load->hashes[at], (enum bzd_name_kind)load->marks[at], scratch);
 }
 
 blitzdb_status bzd_name_index_load(const struct bzd_load *load) {
-    struct bzd_tree *trees = load->trees;
-    const struct index_load index_load = {load, trees[NAME_INDEX].root == 0 ? choose_sample(trees)
-                                                                            : bzd_slice_of(NULL, 0)};
-    const struct bzd_item_source source = {.count = load->taken, .at = index_item_at, .user = &index_load};
-    /* The sample comes last, because only an empty tree is built from whole pages. */
-    blitzdb_status status = bzd_tree_load(&trees[NAME_INDEX], &source);
-    if (status == BLITZDB_OK && (status = add_sample(trees, index_load.new_sample)) != BLITZDB_OK)
-        bzd_name_index_drop(trees);
-    return status;
+    const struct bzd_item_source source = {.count = load->taken, .at = index_item_at, .user = load};
+    find_addresses(load);
+    return bzd_tree_load(&load->trees[NAME_INDEX], &source);
 }

@@ -10,8 +10,8 @@
 #include "types/type.h"
 
 enum { MEMBERS, NAME_INDEX }; /* the indexes of the two trees */
-/* This flag in the first byte of a member says that its separator (name_index.h) is its whole name. If the
- * flag is clear, the separator may have any length. */
+/* This flag in the first byte of a member says that the name index has a copy of its name. If the flag is
+ * clear, it may have one too. */
 enum { NAME_IS_INDEXED = 0x10 };
 
 struct member {
@@ -52,10 +52,6 @@ static inline struct member member_of(struct bzd_slice item) {
     return (struct member){load_score(at + 1, size, item.size - 1), {at + 1 + size, item.size - 1 - size}};
 }
 
-static inline bool is_name_indexed(const struct bzd_place *place) {
-    return (*(const uint8_t *)bzd_place_item(place).data & NAME_IS_INDEXED) != 0;
-}
-
 static inline struct member member_of_element(const blitzdb_element *element) {
     return (struct member){bits_of(element->score), bzd_element_name(element)};
 }
@@ -73,6 +69,20 @@ static inline uint8_t last_byte_of(struct bzd_slice name) {
 static inline bool has_name(const struct bzd_place *place, struct bzd_slice name) {
     const struct bzd_slice own = member_of(bzd_place_item(place)).name;
     return last_byte_of(own) == last_byte_of(name) && bzd_slice_equal(own, name);
+}
+
+static inline bool is_below(const struct bzd_bound *bound, struct bzd_slice item) {
+    return bound->bytes.size > 0 && bzd_slice_compare(member_of(item).name, bound->bytes) < 0;
+}
+
+static inline bool is_at_most(const struct bzd_bound *bound, struct bzd_slice item) {
+    return bzd_slice_compare(member_of(item).name, bound->bytes) <= 0;
+}
+
+/** Moves to where a member is or belongs. Returns false if that is after the last member. */
+static inline bool seek_member(struct bzd_place *place, const struct bzd_tree *trees, struct member member) {
+    return bzd_place_at_bound(place, &trees[MEMBERS],
+                              &(struct bzd_bound){key_of_bits(member.bits), is_below, member.name});
 }
 
 #endif

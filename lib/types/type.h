@@ -15,7 +15,7 @@
 #include "pages/tree.h"
 #include "types/edit.h"
 
-enum { BZD_TREES_MAX = 2, BZD_FOLLOW_SCRATCH = 512 };
+enum { BZD_TREES_MAX = 2 };
 
 struct bzd_load;
 
@@ -52,12 +52,8 @@ struct bzd_type {
     struct bzd_shape shapes[BZD_TREES_MAX];
     /** Reads an item of the first tree. */
     void (*decode)(struct bzd_slice item, struct bzd_decoded *out);
-    /**
-     * Returns the item of the first tree to which an item of the second tree refers, or a NULL slice if there
-     * is none. If that is faster than a search, it rebuilds the item in `scratch`.
-     */
-    struct bzd_slice (*follow)(const struct bzd_tree *trees, struct bzd_slice item,
-                               uint8_t scratch[BZD_FOLLOW_SCRATCH]);
+    /** Reads the element to which an item of the second tree refers. */
+    void (*follow)(const struct bzd_tree *trees, struct bzd_slice item, blitzdb_element *element_out);
     /** Searches for a name. It is NULL in a type whose names may repeat and are not searched for. */
     void (*find)(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_found *out);
     /**

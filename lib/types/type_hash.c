@@ -113,7 +113,7 @@ static blitzdb_status put(struct bzd_tree *tree, const blitzdb_element *element,
     uint8_t front[BZD_FRONT_SIZE];
     struct bzd_item item = bzd_type_hash_item(element, front);
     item.hash = found->hash;
-    item.room = found->room;
+    item.room = (uint16_t)found->room;
     blitzdb_status status = found->is_there ? bzd_tree_replace(tree, found->places, &item)
                                             : bzd_tree_insert(tree, found->places, &item);
     if (status == BLITZDB_OK && bzd_outgrows_compact(tree, BLITZDB_TYPE_HASH, 0, element))

@@ -23,20 +23,6 @@ static uint64_t hash_of_index_item(const struct bzd_heap *heap, struct bzd_slice
 
 /* -- Searching --------------------------------------------------------------------------------------- */
 
-static bool is_below(const struct bzd_bound *bound, struct bzd_slice item) {
-    return bzd_slice_compare(member_of(item).name, bound->bytes) < 0;
-}
-
-static bool is_at_most(const struct bzd_bound *bound, struct bzd_slice item) {
-    return bzd_slice_compare(member_of(item).name, bound->bytes) <= 0;
-}
-
-/** Moves to where a member is or belongs. Returns false if that is after the last member. */
-static bool seek(struct bzd_place *place, const struct bzd_tree *trees, struct member member) {
-    return bzd_place_at_bound(place, &trees[MEMBERS],
-                              &(struct bzd_bound){key_of_bits(member.bits), is_below, member.name});
-}
-
 /** Searches one page for a name. `place` starts at the page's first item, and ends at the member if found. */
 static bool find_in_page(struct bzd_place *place, struct bzd_slice name) {
     const uint8_t *sizes = bzd_page_sizes(place->page), *body = place->body;
@@ -117,7 +103,7 @@ static void locate(const struct bzd_tree *trees, const blitzdb_range *range, uin
 static __attribute__((cold)) bool take_back(struct bzd_tree *trees, struct member member,
                                             struct bzd_found *found_out) {
     struct bzd_place *place = &found_out->places[MEMBERS];
-    if (!seek(place, trees, member) || !has_name(place, member.name))
+    if (!seek_member(place, trees, member) || !has_name(place, member.name))
         return false;
     const bool is_indexed = bzd_name_index_find_item(trees, place, found_out);
     (void)bzd_tree_remove(&trees[MEMBERS], place);
@@ -130,7 +116,7 @@ static void remove_old_item(struct bzd_tree *trees, struct member old, const str
     struct bzd_place place;
     if (!bzd_place_at_bookmark(&place, &trees[MEMBERS], bookmark) ||
         member_of(bzd_place_item(&place)).bits != old.bits || !has_name(&place, old.name))
-        (void)seek(&place, trees, old);
+        (void)seek_member(&place, trees, old);
     (void)bzd_tree_remove(&trees[MEMBERS], &place);
 }
 
@@ -146,8 +132,33 @@ static void bookmark_old_item(const struct bzd_place *old, const struct bzd_plac
 static bool stays_in_page(const struct bzd_place *old, const struct bzd_place *place,
                           const struct bzd_item *item) {
     const uint8_t size = bzd_page_sizes(old->page)[old->index];
-    return place->page == old->page && size != BZD_BLOB_MARK &&
-           size == item->parts[0].size + item->parts[1].size;
+    return place->page == old->page && size != BZD_BLOB_MARK && size == bzd_item_size_byte(item);
+}
+
+/** Writes the index item of a member that has just been inserted at a place. After a failure, it removes the
+ * member again. */
+static blitzdb_status index_inserted(struct bzd_tree *trees, const struct bzd_place *place,
+                                     struct member member, struct bzd_index_item_format format,
+                                     struct bzd_found *found) {
+    if (format.kind == BZD_NAME_ADDRESS)
+        member =
+            member_of(bzd_cell_bytes(place->heap, bzd_page_body(place->page, place->index), BZD_BLOB_MARK));
+    const blitzdb_status status = bzd_name_index_put(trees, member, format, found);
+    if (status != BLITZDB_OK)
+        (void)take_back(trees, member, &(struct bzd_found){0});
+    return status;
+}
+
+/**
+ * Returns the format that the index item of a member keeps when its score changes. Keeping a name spares a
+ * change of size now, and a rewrite at the next tie. The copy of a longer name is dropped to save memory,
+ * unless the change may have to be undone.
+ */
+static struct bzd_index_item_format kept_format(const struct bzd_found *found, bool is_reversible) {
+    const struct bzd_index_item_format format = bzd_name_index_format(found);
+    const bool is_kept =
+        is_reversible || format.kind != BZD_NAME_COPY || found->it.element.size <= KEPT_NAME_MAX;
+    return is_kept ? format : (struct bzd_index_item_format){0};
 }
 
 /**
@@ -158,21 +169,24 @@ static bool stays_in_page(const struct bzd_place *old, const struct bzd_place *p
 static blitzdb_status put(struct bzd_tree *trees, struct member member, struct bzd_found *found,
                           struct bzd_bookmark *old_item_out) {
     uint8_t front[1 + 8];
-    const struct bzd_item item = item_of(member, front);
+    struct bzd_item item = item_of(member, front);
     const bool has_index = trees[NAME_INDEX].root != 0;
     struct bzd_place place, *old = &found->places[MEMBERS];
-    struct bzd_index_item_sizes sizes = {0};
+    struct bzd_index_item_format format = {0};
+    bool is_tied = false;
     if (found->is_there && bzd_tree_own(&trees[MEMBERS], old) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
-    /* Keeping a name in the index spares a change of size now, and a rewrite at the next tie. */
-    if (has_index && found->is_there && (old_item_out != NULL || member.name.size <= KEPT_NAME_MAX))
-        sizes = bzd_name_index_sizes(found);
-    (void)seek(&place, trees, member);
-    if (has_index && bzd_name_index_prepare_insert(trees, &place, member, &sizes.separator) != BLITZDB_OK)
+    if (has_index && found->is_there)
+        format = kept_format(found, old_item_out != NULL);
+    (void)seek_member(&place, trees, member);
+    if (has_index && bzd_name_index_prepare_insert(trees, &place, member.bits, &is_tied) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
-    front[0] |= sizes.separator == member.name.size ? NAME_IS_INDEXED : 0;
+    if (format.kind == BZD_NAME_ABSENT)
+        format.kind = bzd_name_index_choose_kind(member.name.size, is_tied, !found->is_there);
+    item.needs_blob = format.kind == BZD_NAME_ADDRESS;
+    front[0] |= format.kind == BZD_NAME_COPY ? NAME_IS_INDEXED : 0;
     if (found->is_there && old_item_out == NULL && stays_in_page(old, &place, &item)) {
-        if (has_index && bzd_name_index_put(trees, member, sizes, found) != BLITZDB_OK)
+        if (has_index && bzd_name_index_put(trees, member, format, found) != BLITZDB_OK)
             return BLITZDB_NO_MEMORY;
         bzd_tree_move_in_page(&trees[MEMBERS], old, place.index, item.parts[0]);
         return BLITZDB_OK;
@@ -181,9 +195,8 @@ static blitzdb_status put(struct bzd_tree *trees, struct member member, struct b
     if (found->is_there)
         bookmark_old_item(old, &place, old_item_out != NULL ? old_item_out : &bookmark);
     blitzdb_status status = bzd_tree_insert(&trees[MEMBERS], &place, &item);
-    if (status == BLITZDB_OK && has_index &&
-        (status = bzd_name_index_put(trees, member, sizes, found)) != BLITZDB_OK)
-        (void)take_back(trees, member, &(struct bzd_found){0});
+    if (status == BLITZDB_OK && has_index)
+        status = index_inserted(trees, &place, member, format, found);
     if (status == BLITZDB_OK && found->is_there && old_item_out == NULL)
         remove_old_item(trees, (struct member){bits_of(found->it.element.score), member.name}, &bookmark);
     return status;
@@ -192,7 +205,9 @@ static blitzdb_status put(struct bzd_tree *trees, struct member member, struct b
 blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb_element *element,
                                            struct bzd_found *found, struct bzd_score_change *change_out) {
     const struct member member = member_of_element(element);
-    change_out->name = member.name;
+    change_out->old_name_kind = (uint8_t)bzd_name_index_format(found).kind;
+    change_out->name =
+        change_out->old_name_kind == BZD_NAME_ADDRESS ? bzd_element_name(&found->it.element) : member.name;
     change_out->old_bits = bits_of(found->it.element.score);
     change_out->new_bits = member.bits;
     return put(trees, member, found, &change_out->old_item);
@@ -204,8 +219,9 @@ void bzd_sorted_set_end_change(struct bzd_tree *trees, const struct bzd_score_ch
     struct bzd_found found;
     if (!is_undone)
         remove_old_item(trees, old, &change->old_item);
-    else if (take_back(trees, member, &found)) /* The index item keeps its size, and is no longer shared. */
-        (void)bzd_name_index_put(trees, old, bzd_name_index_sizes(&found), &found);
+    else if (take_back(trees, member, &found)) /* The index item does not grow, and is no longer shared. */
+        (void)bzd_name_index_put(trees, old, (struct bzd_index_item_format){.kind = change->old_name_kind},
+                                 &found);
 }
 
 static blitzdb_status take_out(struct bzd_tree *trees, struct bzd_found *found) {
@@ -214,8 +230,6 @@ static blitzdb_status take_out(struct bzd_tree *trees, struct bzd_found *found) 
         status = bzd_tree_remove(&trees[NAME_INDEX], &found->places[NAME_INDEX]);
     if (status == BLITZDB_OK)
         status = bzd_tree_remove(&trees[MEMBERS], &found->places[MEMBERS]);
-    if (trees[MEMBERS].root == 0)
-        bzd_name_index_drop(trees);
     return status;
 }
 
@@ -287,7 +301,7 @@ static void merge_sort(const blitzdb_element **order, size_t count, const blitzd
         order[to++] = right < count && precedes(order[right], spare[left]) ? order[right++] : spare[left++];
 }
 
-/** Sorts the members unless they came in order, and sets their marks to the sizes of their separators. */
+/** Sorts the members unless they came in order, and sets the mark of each to its ::bzd_name_kind. */
 static void sort_members(struct bzd_load *load) {
     const blitzdb_element **order = load->order;
     size_t sorted = 1;
@@ -295,16 +309,17 @@ static void sort_members(struct bzd_load *load) {
         sorted++;
     if (sorted < load->taken)
         merge_sort(order, load->taken, load->spare);
+    const bool gets_index = load->trees[NAME_INDEX].root != 0 || load->taken > UNINDEXED_MAX;
     for (size_t i = 0; i < load->taken; i++)
-        load->marks[bzd_load_index(load, order[i])] =
-            i > 0 && order[i - 1]->score == order[i]->score
-                ? bzd_name_index_separator_size(bzd_element_name(order[i]), bzd_element_name(order[i - 1]))
-                : 0;
+        load->marks[bzd_load_index(load, order[i])] = bzd_name_index_choose_kind(
+            order[i]->size, gets_index && i > 0 && order[i - 1]->score == order[i]->score, true);
 }
 
 static struct bzd_item member_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
     const struct bzd_load *load = user;
-    return item_of(member_of_element(load->order[index]), scratch);
+    struct bzd_item item = item_of(member_of_element(load->order[index]), scratch);
+    item.needs_blob = load->marks[bzd_load_index(load, load->order[index])] == BZD_NAME_ADDRESS;
+    return item;
 }
 
 /**
@@ -316,11 +331,13 @@ static size_t seek_run(const void *user, size_t index, struct bzd_place *place_o
     const struct bzd_load *load = user;
     const blitzdb_element *const *run = load->order + index;
     const struct member member = member_of_element(run[0]);
-    const bool is_last = !seek(place_out, load->trees, member);
-    uint32_t *separator_size = &load->marks[bzd_load_index(load, run[0])];
+    const bool is_last = !seek_member(place_out, load->trees, member);
+    bool is_tied = false;
     if (load->trees[NAME_INDEX].root != 0 &&
-        bzd_name_index_prepare_insert(load->trees, place_out, member, separator_size) != BLITZDB_OK)
+        bzd_name_index_prepare_insert(load->trees, place_out, member.bits, &is_tied) != BLITZDB_OK)
         return 0;
+    if (is_tied)
+        load->marks[bzd_load_index(load, run[0])] = bzd_name_index_choose_kind(member.name.size, true, true);
     if (is_last)
         return load->taken - index;
     const double next_score = bzd_double_of_bits(member_of(bzd_place_item(place_out)).bits);
@@ -364,7 +381,7 @@ const struct bzd_type bzd_type_sorted_set = {
     .parts = BZD_PART_SCORE,
     .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_REMOVE | 1 << BZD_EDIT_CUT,
     .tree_count = 2,
-    .shapes = {{.prefetches_blobs = true, .key = key_of_member},
+    .shapes = {{.prefetches_blobs = true, .key = key_of_member, .blob_moved = bzd_name_index_blob_moved},
                {.is_hashed = true, .key = hash_of_index_item}},
     .decode = decode,
     .follow = bzd_name_index_follow,

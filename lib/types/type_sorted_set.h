@@ -8,15 +8,16 @@
 #include "types/type.h"
 
 /**
- * Returns the member with a name, or NULL. It is faster than the type's `find` for members that share their
- * score, but it leaves the places of `found_out` undefined.
+ * Returns the member with a name, or NULL. It is faster than the type's `find` for members that have long
+ * names or share their score, but it leaves the places of `found_out` undefined.
  */
 const blitzdb_element *bzd_sorted_set_look_up(const struct bzd_tree *trees, struct bzd_slice name,
                                               struct bzd_found *found_out);
 
 /** A member that is in the ordered tree with both its old and its new score. */
 struct bzd_score_change {
-    struct bzd_slice name;
+    struct bzd_slice name; /**< If the old item is in a blob, the name points into that blob. */
+    uint8_t old_name_kind; /**< the ::bzd_name_kind of the old index item */
     uint64_t old_bits, new_bits;
     struct bzd_bookmark old_item;
 };

@@ -8,7 +8,7 @@
 
 TestSuite(name_index, .init = fixture_open, .fini = fixture_close, .timeout = 300);
 
-enum { NAMES = 400, TEXT_MAX = 2200, COLLIDING = 8, ROUNDS = 150, CALL_MAX = 150, ABSENT = -1 };
+enum { NAMES = 400, TEXT_MAX = 900, COLLIDING = 8, ROUNDS = 150, CALL_MAX = 150, ABSENT = -1 };
 
 static struct rng rng = {1};
 static char texts[NAMES][TEXT_MAX];
@@ -29,27 +29,27 @@ static int compare_numbers(const void *left, const void *right) {
 
 /** Makes the first names pairs with equal hashes. About 40 such pairs are to be expected among the
  * candidates. */
-static void invent_collisions(void) {
-    enum { CANDIDATES = 600000, BEFORE = 14, AFTER = 240 };
+static void invent_collisions(size_t after) {
+    enum { CANDIDATES = 600000, BEFORE = 14 };
     static uint64_t hashes[CANDIDATES];
     for (unsigned i = 0; i < CANDIDATES; i++) {
-        const blitzdb_element name = make_name(texts[0], BEFORE, i, AFTER);
+        const blitzdb_element name = make_name(texts[0], BEFORE, i, after);
         hashes[i] = (uint64_t)bzd_heap_hash(&db->core->store.heap, bzd_element_name(&name)) << 32 | i;
     }
     qsort(hashes, CANDIDATES, sizeof *hashes, compare_numbers);
     size_t count = 0;
     for (size_t i = 1; i < CANDIDATES && count < COLLIDING; i++)
         for (size_t k = 0; k < 2 && hashes[i] >> 32 == hashes[i - 1] >> 32; k++, count++)
-            model[count] = make_name(texts[count], BEFORE, (uint32_t)hashes[i - k], AFTER);
+            model[count] = make_name(texts[count], BEFORE, (uint32_t)hashes[i - k], after);
     cr_assert_eq(count, COLLIDING);
 }
 
-/** The sizes lie around those of a chunk, a short name, a blob and the longest sample. Some names are
+/** The sizes lie around those of a short name, a long name and a blob. Some names are
  * prefixes of others. */
-static void invent_names(void) {
-    static const size_t before[] = {0, 14, 15, 31, 38, 47, 63, 240, 500, 2031, 2100},
+static void invent_names(bool collides_in_blobs) {
+    static const size_t before[] = {0, 14, 15, 31, 38, 47, 63, 240, 500, 230, 252},
                         after[] = {0, 8, 9, 225, 300};
-    invent_collisions();
+    invent_collisions(collides_in_blobs ? 240 : 40);
     for (unsigned i = COLLIDING; i < NAMES; i++) {
         model[i] = make_name(texts[i], i % 8 == 0 ? NAMES : before[i % 11], i, after[i % 5]);
         if (i % 8 == 0)
@@ -131,8 +131,9 @@ static void take_random_step(unsigned score_count) {
 /* The first call either loads the index in bulk, or is too small for an index. */
 Test(name_index, agrees_with_an_array_despite_ties_collisions_and_refused_blocks) {
     static const unsigned score_counts[] = {1, 3, 20, 200};
-    invent_names();
     for (unsigned run = 0; run < 4; run++) {
+        if (run % 2 == 0)
+            invent_names(run == 0);
         for (size_t i = 0; i < NAMES; i++)
             model[i].score = ABSENT;
         change(0, run % 2 == 0 ? CALL_MAX : 1, score_counts[run], false);
@@ -147,8 +148,9 @@ Test(name_index, agrees_with_an_array_despite_ties_collisions_and_refused_blocks
 
 /* One member leaves a score, and a member with the same hash takes it. Then the call fails. */
 Test(name_index, undoes_changes_of_members_with_equal_hashes) {
-    invent_names();
     for (size_t leaving = 0; leaving < COLLIDING; leaving++) {
+        if (leaving % (COLLIDING / 2) == 0)
+            invent_names(leaving == 0);
         model[leaving].score = 1;
         for (size_t i = 0; i < NAMES; i++) /* The other member of the pair comes last. */
             if (i != (leaving ^ 1))
@@ -166,19 +168,73 @@ Test(name_index, undoes_changes_of_members_with_equal_hashes) {
     }
 }
 
-/* The names differ at their beginning, in their middle or at their end. */
+/* The members come in one call, or one by one after the index has been built. */
 Test(name_index, does_not_copy_long_names_with_equal_scores) {
+    static const size_t sizes[] = {60, 200, 400};
     for (unsigned run = 0; run < 2 * 3; run++) {
-        const size_t before = (size_t)run / 2 * 200, step = run % 2 == 0 ? 1 : NAMES;
         for (unsigned i = 0; i < NAMES; i++)
-            model[i] = make_name(texts[i], before, i, 400 - before);
-        for (size_t i = 0; i < NAMES; i += step)
+            model[i] = make_name(texts[i], 0, i, sizes[run / 2]);
+        for (size_t i = 0, step = run % 2 == 0 ? CALL_MAX : NAMES; i < NAMES; i += step, step = 1)
             OK(blitzdb_collection_add(db, T("k"), SORTED, step, model + i, 0, NULL));
 
         expect_model();
-        cr_assert_lt(bzd_tree_bytes(&db->core->store.heap, value_of("k").trees[1].root), NAMES * 50);
+        cr_assert_lt(bzd_tree_bytes(&db->core->store.heap, value_of("k").trees[1].root), NAMES * 35);
         OK(del_text(db, "k"));
     }
+}
+
+/** Returns a number that changes when names of the set move in memory. */
+static uintptr_t sum_of_addresses(void) {
+    const struct bzd_value value = value_of("k");
+    uintptr_t sum = 0;
+    for (uint64_t rank = 0; rank < NAMES; rank++) {
+        struct bzd_decoded member;
+        bzd_value_at(&value, rank, &member);
+        sum += (uintptr_t)member.element.data;
+    }
+    return sum;
+}
+
+/* The members lie between many others, which are then removed, so that compaction moves their blobs. */
+Test(name_index, follows_blobs_that_compaction_moves) {
+    enum { OTHERS = 150 };
+    char text[TEXT_MAX];
+    const blitzdb_options options = fixture_options();
+    OK(blitzdb_close(db));
+    OK(blitzdb_open(NULL, &options, &db));
+    invent_collisions(240);
+    for (unsigned i = COLLIDING; i < NAMES; i++)
+        model[i] = make_name(texts[i], 257, i, 0);
+    for (unsigned i = 0; i < NAMES; i++) { /* The factor spreads the colliding names over the memory. */
+        OK(blitzdb_collection_add(db, T("k"), SORTED, 1, &model[i * 57 % NAMES], 0, NULL));
+        for (unsigned other = i * OTHERS; other < (i + 1) * OTHERS; other++)
+            OK(blitzdb_sorted_set_add(db, T("k"), text, make_name(text, 0, other, 254).size, 2));
+    }
+    const blitzdb_range others = {sizeof others, .offset = NAMES};
+    OK(blitzdb_collection_take(db, T("k"), SORTED, &others, NULL, NULL, NULL));
+    const uintptr_t addresses = sum_of_addresses();
+
+    for (uint32_t next_ms = 0; next_ms == 0;)
+        OK(blitzdb_pump(db, &next_ms));
+
+    cr_assert_neq(sum_of_addresses(), addresses);
+    expect_model();
+}
+
+/* Both sets share their blobs at first. Every blob of the original is then replaced or freed. */
+Test(name_index, of_a_copy_outlives_the_original) {
+    invent_names(true);
+    OK(blitzdb_collection_add(db, T("k"), SORTED, NAMES, model, 0, NULL));
+    const struct bzd_value copy = value_of("k");
+    bzd_value_retain(&copy);
+
+    for (size_t first = 0; first < NAMES / 2; first += COLLIDING)
+        change(first, COLLIDING, 20, false);
+    expect_model();
+    OK(del_text(db, "k"));
+
+    expect_exact_index(&copy);
+    bzd_value_release(&copy);
 }
 
 Test(name_index, is_freed_with_the_last_member) {
