@@ -15,9 +15,8 @@ bool bzs_config_guest_names(const struct bzs_config *config, const char *name) {
 }
 
 bool bzs_config_guest_leaves(const struct bzs_config *config, const char *name) {
-    static const char *const of_database[] = {
-        "maxmemory",         "maxmemory-policy", "appendfsync", "save", "notify-keyspace-events",
-        "value-compression", "ordered-databases"};
+    static const char *const of_database[] = {"maxmemory", "maxmemory-policy",       "appendfsync",
+                                              "save",      "notify-keyspace-events", "value-compression"};
     for (size_t i = 0; config->host_db != NULL && i < sizeof(of_database) / sizeof(of_database[0]); i++)
         if (strcmp(name, of_database[i]) == 0)
             return !bzs_config_guest_names(config, name);

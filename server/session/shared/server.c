@@ -87,6 +87,26 @@ static void init_telemetry(struct bzs_server *server) {
     bzs_telemetry_configure(server->telemetry, &settings);
 }
 
+static void ignore_entry(void *user, const blitzdb_scan_entry *entry) {
+    (void)user, (void)entry;
+}
+
+static bool has_key_order(blitzdb *db) {
+    const blitzdb_key_range first = {
+        .struct_size = sizeof(first), .limit = 1, .flags = BLITZDB_KEYS_NO_WAIT | BLITZDB_KEYS_WITH_EXPIRED};
+    return blitzdb_order_scan(db, &first, ignore_entry, NULL, NULL) != BLITZDB_UNSUPPORTED;
+}
+
+/** Turns the key order of one database on or off, but leaves an order that a host program has turned on. */
+static blitzdb_status set_key_order(struct bzs_server *server, blitzdb *db, int64_t bit, bool is_wanted) {
+    const bool is_hosts =
+        is_wanted ? server->is_guest && has_key_order(db) : (server->ordered_by_host & bit) != 0;
+    if (!is_hosts)
+        return blitzdb_order_set(db, is_wanted ? BLITZDB_ORDER_BACKGROUND : BLITZDB_ORDER_OFF);
+    server->ordered_by_host ^= bit;
+    return BLITZDB_OK;
+}
+
 /**
  * Turns the key order of each database on or off as configured. This waits for all shards, so CONFIG SET,
  * which may run inside EXEC, leaves it to the keeper.
@@ -97,8 +117,7 @@ static void apply_ordered_databases(struct bzs_server *server) {
         int64_t bit = INT64_C(1) << i;
         blitzdb *db = NULL;
         if (((wanted ^ server->ordered) & bit) != 0 && blitzdb_keyspace(server->db, i, &db) == BLITZDB_OK &&
-            blitzdb_order_set(db, (wanted & bit) != 0 ? BLITZDB_ORDER_BACKGROUND : BLITZDB_ORDER_OFF) ==
-                BLITZDB_OK)
+            set_key_order(server, db, bit, (wanted & bit) != 0) == BLITZDB_OK)
             server->ordered ^= bit;
     }
 }

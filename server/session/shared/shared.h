@@ -161,6 +161,7 @@ struct bzs_server {
     _Atomic bool loading;             /**< for INFO; each worker checks its own flag */
     _Atomic unsigned settings_epoch;  /**< incremented by bzs_server_refresh_sessions() */
     _Atomic int64_t ordered;          /**< the bits of `ordered-databases` that have been applied */
+    _Atomic int64_t ordered_by_host;  /**< the bits of `ordered` whose key order was already on */
     _Atomic uint64_t flushes;         /**< counts flushes and swaps of keyspaces; never reset */
     _Atomic uint64_t next_client_id;
     _Atomic unsigned clients_max; /**< `maxclients`, lowered to fit the limit on open files */

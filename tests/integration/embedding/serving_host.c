@@ -290,7 +290,7 @@ static void test_unnamed_settings_stay_the_hosts(void) {
     ask("CONFIG SET maxmemory 2gb", "OK");
     check(blitzdb_settings(db, &now), "settings");
     expect(now.eviction == BLITZDB_EVICTION_NONE, "the host's latest policy remains");
-    ask("CONFIG SET ordered-databases 0", "kept this setting");
+    ask("CONFIG SET ordered-databases 2", "OK");
     ask("CONFIG SET hash-max-listpack-entries 1", "OK");
     ask("HSET compact a 1 b 2", ":2");
     ask("CONFIG SET hash-max-listpack-entries 512", "OK");
@@ -343,6 +343,22 @@ static void test_scripts_read_a_replica(void) {
     check(blitzdb_close(replica), "close");
 }
 
+static void ignore_entry(void *user, const blitzdb_scan_entry *entry) {
+    (void)user, (void)entry;
+}
+
+static void test_key_order_of_the_host_stays_on(void) {
+    blitzdb *second = NULL;
+    check(blitzdb_keyspace(db, 1, &second), "keyspace");
+    check(blitzdb_order_set(db, BLITZDB_ORDER_ON), "order");
+    begin("port 0\nordered-databases 0,1", 0);
+    ask("CONFIG SET ordered-databases 2", "OK");
+    while (blitzdb_order_scan(second, NULL, ignore_entry, NULL, NULL) != BLITZDB_UNSUPPORTED)
+        ask("PING", "PONG");
+    end();
+    check(blitzdb_order_scan(db, NULL, ignore_entry, NULL, NULL), "the host's order remains");
+}
+
 int main(void) {
     const blitzdb_options options = {sizeof(options), .durability = BLITZDB_DURABILITY_ALWAYS,
                                      .shard_count = 8};
@@ -363,6 +379,7 @@ int main(void) {
     test_unnamed_settings_stay_the_hosts();
     test_snapshot_of_the_host_allows_writes_again();
     test_scripts_read_a_replica();
+    test_key_order_of_the_host_stays_on();
     test_locale(&dir);
     check(blitzdb_close(db), "close");
     expect(lseek(STDOUT_FILENO, 0, SEEK_END) == 0, "nothing was printed");
