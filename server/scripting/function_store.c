@@ -17,18 +17,18 @@ static bool has_none(blitzdb *db) {
 }
 
 void bzs_function_store_invalidate(struct bzs_server *server) {
-    server->functions_version++;
-    server->functions_counted = 0;
+    server->served->functions_version++;
+    server->served->functions_counted = 0;
 }
 
 uint64_t bzs_function_store_version(struct bzs_server *server) {
     if (bzs_server_follows(server)) {
         uint64_t position = blitzdb_changes_position(server->db);
-        if (position != server->functions_position)
+        if (position != server->served->functions_position)
             bzs_function_store_invalidate(server);
-        server->functions_position = position;
+        server->served->functions_position = position;
     }
-    return server->functions_version;
+    return server->served->functions_version;
 }
 
 /**
@@ -39,13 +39,13 @@ static blitzdb_status put(struct bzs_call *call, const void *user) {
     const struct bzs_function_update *update = user;
     struct bzs_server *server = call->server;
     size_t size = update->counts.libraries > 0 ? update->payload.size : 0;
-    if (update->version != NULL && *update->version != server->functions_version)
+    if (update->version != NULL && *update->version != server->served->functions_version)
         return BLITZDB_CONDITION_FAILED;
     blitzdb_status status = blitzdb_attachment_set_tail(call->db, BZS_LIBRARIES_ATTACHMENT, update->offset,
                                                         update->payload.data, size);
     if (status == BLITZDB_OK) {
-        server->functions_version++;
-        server->functions_counted = pack_counts(update->counts);
+        server->served->functions_version++;
+        server->served->functions_counted = pack_counts(update->counts);
         bzs_router_functions_changed(server->cluster);
     }
     return status;
@@ -67,7 +67,7 @@ blitzdb_status bzs_function_store_dump(blitzdb *db, struct bzs_rdb_payload *payl
 
 void bzs_function_store_cache_counts(struct bzs_server *server, struct bzs_function_counts counts) {
     uint64_t unknown = 0;
-    (void)atomic_compare_exchange_strong(&server->functions_counted, &unknown, pack_counts(counts));
+    (void)atomic_compare_exchange_strong(&server->served->functions_counted, &unknown, pack_counts(counts));
 }
 
 bool bzs_function_store_count(const struct bzs_call *call, struct bzs_function_counts *counts_out) {
@@ -75,9 +75,9 @@ bool bzs_function_store_count(const struct bzs_call *call, struct bzs_function_c
     if (call->session->worker->loading)
         return true;
     (void)bzs_function_store_version(call->server);
-    if (call->server->functions_counted == 0 && has_none(call->db))
+    if (call->server->served->functions_counted == 0 && has_none(call->db))
         bzs_function_store_cache_counts(call->server, *counts_out);
-    uint64_t counted = call->server->functions_counted;
+    uint64_t counted = call->server->served->functions_counted;
     if (counted != 0)
         *counts_out = (struct bzs_function_counts){(uint32_t)(~counted >> 32), (uint32_t)~counted};
     return counted != 0;

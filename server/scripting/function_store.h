@@ -2,7 +2,7 @@
  * @file
  * @brief Stores the function libraries in an attachment of the database. This module does not use Lua.
  *
- * The server's `functions_version` increases with each change, while all locks of the database are held. A
+ * The shared `functions_version` increases with each change, while all locks of the database are held. A
  * thread that reads the version and then the attachment therefore gets libraries that are at least as new as
  * that version. `functions_counted` caches the counts, so INFO and FUNCTION STATS need neither locks nor Lua.
  */

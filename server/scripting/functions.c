@@ -422,7 +422,7 @@ static bool changes_nothing(lua_State *lua, const struct bzs_functions_change *c
 
 static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
     struct bzs_functions_change *change = context;
-    uint64_t version = call->server->functions_version;
+    uint64_t version = call->server->served->functions_version;
     if (!change->flushes && !push_current(lua, call, NULL))
         return false;
     while (lua_gettop(lua) < NEW)

@@ -11,6 +11,7 @@ target_sources(
             group_users.c
             replication.c
             sentinel.c
+            served_db.c
             events.c
             worker.c
             totals.c

@@ -100,8 +100,8 @@ static bool poll_worker_barrier(void *user, bool begins) {
 
 static void invalidate_functions(void *user) {
     struct bzs_server *server = user;
-    server->functions_version++;
-    server->functions_counted = 0;
+    server->served->functions_version++;
+    server->served->functions_counted = 0;
 }
 
 static bool start_threads(struct bzs_server *server, const struct bzs_group_context *context,

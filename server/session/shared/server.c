@@ -214,7 +214,8 @@ static bool prepare(struct bzs_server *server) {
     ready &= server->config->group.address == NULL || prepare_raft_status(server);
     server->stopped_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     server->ready_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
-    ready = ready && server->stopped_fd >= 0 && server->ready_fd >= 0 &&
+    server->served = bzs_served_db_acquire(server->config->host_db);
+    ready = ready && server->served != NULL && server->stopped_fd >= 0 && server->ready_fd >= 0 &&
             bzs_loader_placeholder(&placeholder) == BLITZDB_OK;
     server->placeholder = placeholder;
     server->db = placeholder;
@@ -451,6 +452,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
         close(server->ready_fd);
     pthread_mutex_destroy(&server->change_mutex);
     bzs_login_limit_deinit(&server->login_limit);
+    bzs_served_db_release(server->served);
     (void)close_database(server->placeholder);
     blitzdb_status status = server->is_guest ? BLITZDB_OK : close_database(server->loader.db);
     if (status != BLITZDB_OK)

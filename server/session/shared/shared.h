@@ -36,6 +36,7 @@
 #include "pubsub/hub.h"
 #include "raft/consensus/raft_status.h"
 #include "session/shared/backups.h"
+#include "session/shared/served_db.h"
 #include "settings/config.h"
 #include "telemetry/counters.h"
 #include "telemetry/messages.h"
@@ -105,6 +106,7 @@ struct bzs_server {
     /* These fields are constant after creation. */
     struct bzs_config *config;           /**< borrowed from the caller; it has its own lock */
     struct bzs_messages *messages;       /**< borrowed from the caller */
+    struct bzs_served_db *served;        /**< shared with the other servers of the database */
     bool logs_writes;                    /**< The database has a WAL. */
     bool is_read_only;                   /**< The directory must not change, or the host forbids writes. */
     bool is_guest;                       /**< The process and the database belong to a host program. */
@@ -177,8 +179,6 @@ struct bzs_server {
     _Atomic int64_t pinned_bytes;          /**< the strings in unsent replies that count toward `maxmemory` */
     _Atomic(struct bzs_scripts *) scripts; /**< cache and interpreters; NULL until the first script */
     void (*destroy_scripts)(struct bzs_scripts *scripts); /**< set together with `scripts` */
-    _Atomic uint64_t functions_version, functions_counted,
-        functions_position;               /**< see scripting/function_store.h */
     _Atomic uint64_t raft_notifications;  /**< counts all notifications from the Raft thread */
     _Atomic uint64_t raft_status_changes; /**< counts changes of the status or of the routing */
     _Atomic int group_status;             /**< the ::blitzdb_status with which the Raft member failed */

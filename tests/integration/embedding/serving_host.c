@@ -359,6 +359,46 @@ static void test_key_order_of_the_host_stays_on(void) {
     check(blitzdb_order_scan(db, NULL, ignore_entry, NULL, NULL), "the host's order remains");
 }
 
+/** Sends FUNCTION LOAD without waiting. The code is padded, so that later libraries are stored by appending.
+ */
+static void send_library(redisContext *who, int number, const char *result) {
+    char code[2048];
+    snprintf(code, sizeof(code),
+             "#!lua name=lib%d\nredis.register_function{function_name='f%d', flags={'no-writes'}, "
+             "callback=function() return '%s' end}%1000s",
+             number, number, result, "");
+    redisAppendCommand(who, "FUNCTION LOAD REPLACE %s", code);
+    for (int is_sent = 0; !is_sent;)
+        expect(redisBufferWrite(who, &is_sent) == REDIS_OK, "send");
+}
+
+static void test_two_servers_share_functions(void) {
+    enum { ROUNDS = 20 };
+    blitzdb *unsynced = NULL;
+    if (!HAS_LUA)
+        return;
+    check(blitzdb_with_durability(db, BLITZDB_DURABILITY_NONE, &unsynced), "handle");
+    begin("port 0", 0);
+    blitzdb_server *other = serve(unsynced, "port 0", 0);
+    redisContext *other_client = connect_to(other);
+    for (int i = 0; i < ROUNDS; i++) {
+        send_library(client, i, "first");
+        send_library(other_client, ROUNDS + i, "second");
+    }
+    for (int i = 0; i < ROUNDS; i++)
+        expect(hears(client, "lib") && hears(other_client, "lib"), "both servers load libraries");
+    for (int i = 0; i < 2 * ROUNDS; i++) {
+        redisAppendCommand(client, "FCALL f%d 0", i);
+        expect(hears(client, i < ROUNDS ? "first" : "second"), "no library is lost");
+    }
+    ask("FUNCTION FLUSH", "OK");
+    end();
+    server = other;
+    client = other_client;
+    ask("FCALL f20 0", "not found");
+    end();
+}
+
 int main(void) {
     const blitzdb_options options = {sizeof(options), .durability = BLITZDB_DURABILITY_ALWAYS,
                                      .shard_count = 8};
@@ -380,6 +420,7 @@ int main(void) {
     test_snapshot_of_the_host_allows_writes_again();
     test_scripts_read_a_replica();
     test_key_order_of_the_host_stays_on();
+    test_two_servers_share_functions();
     test_locale(&dir);
     check(blitzdb_close(db), "close");
     expect(lseek(STDOUT_FILENO, 0, SEEK_END) == 0, "nothing was printed");

@@ -34,13 +34,13 @@ Test(function, loading_the_same_code_again_writes_nothing) {
     struct talk talk;
     begin_talk(&talk);
     cr_assert_str_eq(ask(&talk, LOAD("1")), "$1\r\na\r\n");
-    const uint64_t version = server->functions_version;
+    const uint64_t version = server->served->functions_version;
 
     cr_assert_str_eq(ask(&talk, LOAD("1")), "$1\r\na\r\n");
-    cr_assert_eq(server->functions_version, version);
+    cr_assert_eq(server->served->functions_version, version);
 
     cr_assert_str_eq(ask(&talk, LOAD("2")), "$1\r\na\r\n");
-    cr_assert_neq(server->functions_version, version);
+    cr_assert_neq(server->served->functions_version, version);
     cr_assert_str_eq(ask(&talk, "FCALL f 0"), ":2\r\n");
     end_talk(&talk);
 }
