@@ -14,7 +14,6 @@
 #include "session/shared/deferred.h"
 #include "session/shared/events.h"
 #include "session/shared/group_users.h"
-#include "session/shared/large_change.h"
 #include "session/shared/offloaded_scripts.h"
 #include "session/shared/replication.h"
 #include "session/shared/sentinel.h"
@@ -321,7 +320,7 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
     if (status == BLITZDB_OK && watches_keys(config))
         status = blitzdb_watch_keys(db, bzs_events_of_library, server);
     if (status == BLITZDB_OK)
-        status = blitzdb_watch_large_changes(db, bzs_large_change_answer, NULL);
+        status = bzs_served_db_watch_large_changes(server->served, db);
     if (status == BLITZDB_OK) {
         start_history(server, db);
         server->db = db;
@@ -398,11 +397,8 @@ bool bzs_server_save_remaining(struct bzs_server *server) {
 }
 
 /** The database of a host program outlives the server, whose code may even be unloaded. */
-static blitzdb_status remove_callbacks(const struct bzs_server *server) {
-    blitzdb *db = server->loader.db;
-    const blitzdb_status status =
-        watches_keys(server->config) ? blitzdb_watch_keys(db, NULL, NULL) : BLITZDB_OK;
-    return status == BLITZDB_OK && server->is_guest ? blitzdb_watch_large_changes(db, NULL, NULL) : status;
+static blitzdb_status remove_key_callback(const struct bzs_server *server) {
+    return watches_keys(server->config) ? blitzdb_watch_keys(server->loader.db, NULL, NULL) : BLITZDB_OK;
 }
 
 void bzs_server_end_threads(struct bzs_server *server) {
@@ -415,7 +411,7 @@ void bzs_server_end_threads(struct bzs_server *server) {
     bzs_job_pool_stop(&server->jobs, BZS_JOB_COMMAND);
     bzs_replication_stop(server);
     bzs_loader_deinit(&server->loader);
-    if (server->loader.db != NULL && remove_callbacks(server) != BLITZDB_OK)
+    if (server->loader.db != NULL && remove_key_callback(server) != BLITZDB_OK)
         bzs_say(server->messages, BZS_DEBUG, "this process is a child of the one that opened the database");
     bzs_job_pool_stop(&server->jobs, BZS_JOB_SYNC);
     bzs_keeper_stop(&server->keeper);

@@ -1,6 +1,7 @@
 /* Tests blitzdb_serve() as a program and its clients see it: what works, what is refused, and what is left
  * unchanged.
  */
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <locale.h>
 #include <signal.h>
@@ -399,6 +400,25 @@ static void test_two_servers_share_functions(void) {
     end();
 }
 
+static _Atomic bool has_large_change_callback;
+
+/** Interposes the library's function, because no call reports whether a callback is set. */
+blitzdb_status blitzdb_watch_large_changes(blitzdb *handle, blitzdb_large_change_fn fn, void *user) {
+    blitzdb_status (*original)(blitzdb *, blitzdb_large_change_fn, void *);
+    void *symbol = dlsym(RTLD_NEXT, "blitzdb_watch_large_changes");
+    memcpy((void *)&original, (void *)&symbol, sizeof(original));
+    has_large_change_callback = fn != NULL;
+    return original(handle, fn, user);
+}
+
+static void test_last_server_removes_the_large_change_callback(void) {
+    begin("port 0", 0);
+    blitzdb_serve_stop(serve(db, "port 0", 0));
+    expect(has_large_change_callback, "the remaining server keeps the callback");
+    end();
+    expect(!has_large_change_callback, "the last server removes the callback");
+}
+
 int main(void) {
     const blitzdb_options options = {sizeof(options), .durability = BLITZDB_DURABILITY_ALWAYS,
                                      .shard_count = 8};
@@ -421,6 +441,7 @@ int main(void) {
     test_scripts_read_a_replica();
     test_key_order_of_the_host_stays_on();
     test_two_servers_share_functions();
+    test_last_server_removes_the_large_change_callback();
     test_locale(&dir);
     check(blitzdb_close(db), "close");
     expect(lseek(STDOUT_FILENO, 0, SEEK_END) == 0, "nothing was printed");
