@@ -10,10 +10,11 @@ static uint64_t pack_counts(struct bzs_function_counts counts) {
 }
 
 static bool has_none(blitzdb *db) {
-    struct bzs_rdb_libraries stored;
-    bzs_rdb_libraries_open_stored(&stored, db);
-    bool is_absent = stored.attachment == NULL;
-    return bzs_rdb_libraries_close(&stored) == BLITZDB_OK && is_absent;
+    void *tail;
+    size_t size;
+    /* The offset is beyond the end of any attachment, so nothing is copied. */
+    return blitzdb_attachment_get_tail(db, BZS_LIBRARIES_ATTACHMENT, SIZE_MAX, &tail, &size) ==
+           BLITZDB_NOT_FOUND;
 }
 
 void bzs_function_store_invalidate(struct bzs_server *server) {
@@ -21,14 +22,30 @@ void bzs_function_store_invalidate(struct bzs_server *server) {
     server->served->functions_counted = 0;
 }
 
-uint64_t bzs_function_store_version(struct bzs_server *server) {
-    if (bzs_server_follows(server)) {
-        uint64_t position = blitzdb_changes_position(server->db);
-        if (position != server->served->functions_position)
-            bzs_function_store_invalidate(server);
+/**
+ * Returns true if a host program's database has libraries although none were counted. The position of a
+ * replica cannot show this change, because it is 0 both before the first snapshot and after the promotion.
+ */
+static bool has_received_libraries(const struct bzs_call *call) {
+    const uint64_t none = pack_counts((struct bzs_function_counts){0, 0});
+    return call->server->is_guest && call->server->served->functions_counted == none && !has_none(call->db);
+}
+
+static void check_position(struct bzs_server *server) {
+    if (!server->is_guest && !bzs_server_follows(server))
+        return;
+    uint64_t position = blitzdb_changes_position(server->db);
+    if (position != server->served->functions_position) {
+        bzs_function_store_invalidate(server);
         server->served->functions_position = position;
     }
-    return server->served->functions_version;
+}
+
+uint64_t bzs_function_store_version(const struct bzs_call *call) {
+    check_position(call->server);
+    if (has_received_libraries(call))
+        bzs_function_store_invalidate(call->server);
+    return call->server->served->functions_version;
 }
 
 /**
@@ -74,7 +91,7 @@ bool bzs_function_store_count(const struct bzs_call *call, struct bzs_function_c
     *counts_out = (struct bzs_function_counts){0, 0};
     if (call->session->worker->loading)
         return true;
-    (void)bzs_function_store_version(call->server);
+    check_position(call->server);
     if (call->server->served->functions_counted == 0 && has_none(call->db))
         bzs_function_store_cache_counts(call->server, *counts_out);
     uint64_t counted = call->server->served->functions_counted;

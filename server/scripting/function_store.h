@@ -31,8 +31,8 @@ struct bzs_function_update {
  */
 void bzs_function_store_invalidate(struct bzs_server *server);
 
-/** Returns the current version. On a follower, it increases after any replicated change. */
-uint64_t bzs_function_store_version(struct bzs_server *server);
+/** Returns the current version. On a follower or a replica, it increases after any replicated change. */
+uint64_t bzs_function_store_version(const struct bzs_call *call);
 
 /** Stores an update. Returns ::BLITZDB_CONDITION_FAILED if another change came first. */
 blitzdb_status bzs_function_store_put(const struct bzs_call *call, const struct bzs_function_update *update);

@@ -229,7 +229,7 @@ static bool reload(lua_State *lua, struct bzs_call *call, uint64_t version) {
 /** Pushes the current set of all libraries. It is a ::bzs_lua_work that needs no context. */
 static bool push_current(lua_State *lua, struct bzs_call *call, void *unused) {
     (void)unused;
-    uint64_t version = bzs_function_store_version(call->server);
+    uint64_t version = bzs_function_store_version(call);
     lua_getfield(lua, LUA_REGISTRYINDEX, CURRENT);
     if (lua_isnil(lua, -1))
         lua_replace(lua, push_new_set(lua) - 1);
@@ -423,8 +423,11 @@ static bool changes_nothing(lua_State *lua, const struct bzs_functions_change *c
 static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
     struct bzs_functions_change *change = context;
     uint64_t version = call->server->served->functions_version;
-    if (!change->flushes && !push_current(lua, call, NULL))
-        return false;
+    if (!change->flushes) {
+        if (!push_current(lua, call, NULL))
+            return false;
+        version = stored_of(lua, OLD)->version;
+    }
     while (lua_gettop(lua) < NEW)
         push_new_set(lua);
     if (!take_argument(lua, call, change))

@@ -26,6 +26,7 @@ struct bzs_function_counts bzs_function_count(const struct bzs_call *call) {
 
 static bool has_none(const struct bzs_call *call) {
     struct bzs_function_counts counts;
+    (void)bzs_function_store_version(call); /* This discards outdated counts. */
     return bzs_function_store_count(call, &counts) && counts.libraries == 0;
 }
 

@@ -419,6 +419,40 @@ static void test_last_server_removes_the_large_change_callback(void) {
     expect(!has_large_change_callback, "the last server removes the callback");
 }
 
+static void replicate_functions(bool calls_between_changes) {
+    static const char *const results[] = {"first", "second", "last"};
+    const blitzdb_options options = {sizeof(options), .flags = BLITZDB_OPEN_REPLICA};
+    blitzdb *replica = NULL;
+    uint64_t position;
+    blitzdb_server *source = serve(db, "port 0", 0);
+    redisContext *writer = connect_to(source);
+    check(blitzdb_open(NULL, &options, &replica), "open");
+    server = serve(replica, "port 0", 0);
+    client = connect_to(server);
+    ask("FCALL f1 0", "not found");
+    check(blitzdb_changes_snapshot(db, apply_changes, replica, &position), "replicate");
+    for (int i = 0; i < 3; i++) {
+        if (i > 0 && calls_between_changes)
+            ask("FCALL f1 0", results[i - 1]);
+        send_library(writer, 1, results[i]);
+        expect(hears(writer, "lib1"), "load");
+        check(blitzdb_changes_read(db, &position, 0, apply_changes, replica), "replicate");
+    }
+    check(blitzdb_replica_promote(replica), "promote");
+    ask("FCALL f1 0", "last");
+    end();
+    blitzdb_serve_stop(source);
+    redisFree(writer);
+    check(blitzdb_close(replica), "close");
+}
+
+static void test_replica_runs_current_functions(void) {
+    if (!HAS_LUA)
+        return;
+    replicate_functions(true);
+    replicate_functions(false);
+}
+
 int main(void) {
     const blitzdb_options options = {sizeof(options), .durability = BLITZDB_DURABILITY_ALWAYS,
                                      .shard_count = 8};
@@ -442,6 +476,7 @@ int main(void) {
     test_key_order_of_the_host_stays_on();
     test_two_servers_share_functions();
     test_last_server_removes_the_large_change_callback();
+    test_replica_runs_current_functions();
     test_locale(&dir);
     check(blitzdb_close(db), "close");
     expect(lseek(STDOUT_FILENO, 0, SEEK_END) == 0, "nothing was printed");
