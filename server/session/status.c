@@ -2,6 +2,18 @@
 
 #include "session/shared/shared.h"
 
+static bool may_write(const struct bzs_command *command) {
+    return command != NULL && ((command->flags & BZS_WRITE) != 0 || (command->traits & BZS_RUNS_QUEUE) != 0);
+}
+
+/** A host program's database refuses a write as unsupported if it is a replica. */
+static void reply_other_status(struct bzs_call *call, blitzdb_status status) {
+    if (status == BLITZDB_UNSUPPORTED && call->server->is_guest && may_write(call->command))
+        bzs_reply_error(call->reply, "READONLY You can't write against a read only replica.");
+    else
+        bzs_reply_error(call->reply, "ERR %s", blitzdb_status_text(status));
+}
+
 void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
     switch (status) {
     case BLITZDB_WRONG_TYPE:
@@ -47,7 +59,7 @@ void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
                         "member of the group has been seen running 0.1.2 or later");
         break;
     default:
-        bzs_reply_error(call->reply, "ERR %s", blitzdb_status_text(status));
+        reply_other_status(call, status);
         break;
     }
 }

@@ -338,8 +338,14 @@ static void test_scripts_read_a_replica(void) {
     check(blitzdb_changes_snapshot(db, apply_changes, replica, &position), "replicate");
     server = serve(replica, "port 0", 0);
     client = connect_to(server);
-    ask("EVAL return(redis.call('set','k',1)) 0", "ERR");
+    ask("EVAL return(redis.call('set','k',1)) 0", HAS_LUA ? "READONLY" : "ERR");
     ask("EVAL return(redis.call('get','k')) 0", HAS_LUA ? "copied" : "ERR");
+    ask("FT.CREATE i SCHEMA a TAG", "READONLY");
+    ask("MULTI", "OK");
+    ask("SET k 1", "READONLY");
+    ask("EXEC", "EXECABORT");
+    check(blitzdb_replica_promote(replica), "promote");
+    ask("SET k 1", "OK");
     end();
     check(blitzdb_close(replica), "close");
 }
