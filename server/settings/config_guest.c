@@ -35,6 +35,8 @@ static bool take_defaults(struct bzs_config *config, const struct bzs_config_pla
     blitzdb_settings_info host = BLITZDB_SETTINGS_INFO_INIT;
     if (blitzdb_settings(config->host_db, &host) != BLITZDB_OK)
         return bzs_config_refuse(place, "there is no database");
+    if (host.durability != 0 && host.path == NULL) /* Only a consensus database has a log but no directory. */
+        return bzs_config_refuse(place, "a database opened with BLITZDB_OPEN_CONSENSUS cannot be served");
     bzs_config_guest_follow(config);
     config->threads = 1;
     config->databases = blitzdb_keyspace_count(config->host_db);

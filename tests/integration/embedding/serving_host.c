@@ -459,6 +459,15 @@ static void test_replica_runs_current_functions(void) {
     replicate_functions(false);
 }
 
+static void test_consensus_database_is_refused(void) {
+    const blitzdb_options options = {sizeof(options), .flags = BLITZDB_OPEN_CONSENSUS};
+    blitzdb *ordinary = db;
+    check(blitzdb_open(NULL, &options, &db), "open");
+    refuses("port 0", BLITZDB_INVALID, "BLITZDB_OPEN_CONSENSUS");
+    check(blitzdb_close(db), "close");
+    db = ordinary;
+}
+
 int main(void) {
     const blitzdb_options options = {sizeof(options), .durability = BLITZDB_DURABILITY_ALWAYS,
                                      .shard_count = 8};
@@ -483,6 +492,7 @@ int main(void) {
     test_two_servers_share_functions();
     test_last_server_removes_the_large_change_callback();
     test_replica_runs_current_functions();
+    test_consensus_database_is_refused();
     test_locale(&dir);
     check(blitzdb_close(db), "close");
     expect(lseek(STDOUT_FILENO, 0, SEEK_END) == 0, "nothing was printed");
