@@ -18,6 +18,7 @@ enum {
 
 struct blitzdb_piece_reader {
     blitzdb *db;
+    size_t key_size;
     size_t piece_bytes;
     unsigned type;   /**< the type of the key when the pass began */
     bool is_reading; /**< The pass has more pieces. */
@@ -25,12 +26,11 @@ struct blitzdb_piece_reader {
     /** 0 if the next piece replaces the key, and otherwise 1 plus the size that the key must already have. */
     uint64_t base;
     struct bzd_buffer piece;
-    struct bzd_value_diff diff;
     /* These fields are used for a string. */
     size_t size, offset;
     struct bzd_buffer hashes; /**< 8 bytes for each chunk; 0 if the chunk was not sent */
     struct bzd_siphash_key secret;
-    size_t key_size;
+    struct bzd_value_diff diff; /**< used for a collection */
     uint8_t key[];
 };
 

@@ -239,14 +239,14 @@ struct blitzdb_iterator {
     uint64_t cursor;
     bool at_end; /**< the scan is through; what was copied may still be handed out */
     bool has_pattern;
-    struct bzd_buffer pattern; /**< the pattern, or the bytes of the range */
-    struct bzd_buffer last;    /**< the key after which the range continues */
-    blitzdb_key_range range;   /**< the rest of an ordered iteration; zeroed for an unordered one */
     struct bzd_buffer bytes;   /**< keys and values of the entries below */
     struct bzd_buffer entries; /**< array of struct copied */
     size_t next;               /**< entry to hand out next */
     size_t at_once;            /**< entries to copy with the next scan */
     blitzdb_status copy_status;
+    struct bzd_buffer pattern; /**< the pattern, or the bytes of the range */
+    struct bzd_buffer last;    /**< the key after which the range continues */
+    blitzdb_key_range range;   /**< the rest of an ordered iteration; zeroed for an unordered one */
 };
 
 blitzdb_status blitzdb_iterator_create(blitzdb *db, const void *pattern, size_t pattern_size,

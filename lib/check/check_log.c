@@ -16,11 +16,11 @@ static const char lost_writes[] =
 struct walk {
     struct bzd_check *check;
     const struct bzd_check_plan *plan;
-    struct bzd_wal_segment segment;
     uint64_t segment_end; /**< position where it must end, UINT64_MAX: not known, it is the last */
     uint64_t position;    /**< end of the last group that was sound */
     uint64_t proven_to;   /**< highest position that a look at the rest of the segment has proven */
     bool has_hole;        /**< something was missing or damaged */
+    struct bzd_wal_segment segment;
 };
 
 static bool is_last(const struct walk *walk) {

@@ -18,8 +18,6 @@ enum {
 /** One reading. */
 struct walk {
     struct bzd_check *check;
-    struct bzd_file_reader file;
-    struct bzd_check_snapshot_info info;
     uint64_t keyspace_map;
     uint64_t snapshot_id;
     uint64_t offset;       /**< of the next block */
@@ -28,6 +26,8 @@ struct walk {
     bool has_conflict;     /**< a block was lost, so the total says nothing */
     bool is_behind_hole;   /**< the next block may have any later number */
     bool has_last;
+    struct bzd_check_snapshot_info info;
+    struct bzd_file_reader file;
 };
 
 /** A block whose checksum fits. */

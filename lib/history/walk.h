@@ -26,28 +26,29 @@ typedef void (*bzd_walk_visit_fn)(struct bzd_walk *walk, const struct bzd_record
 
 /** The state of a walk. The structure is too large for the stack. */
 struct bzd_walk {
-    blitzdb_env env;
-    blitzdb_history_options options;
     const char *dir;
-    struct bzd_progress progress;
-    /* These fields describe the history. */
-    struct bzd_timeline timeline;
-    const uint64_t *base_ends; /**< for each base, oldest first, the log position at which it becomes exact */
-    size_t base_count;
-    struct bzd_manifest manifest;           /**< only for a directory */
-    struct bzd_buffer marks, ends, serials; /**< storage for the arrays, when a directory is read */
-    /** Reads a base and the log after it, until the log ends or `has_reached_target` is set. */
-    blitzdb_status (*read)(struct bzd_walk *walk, size_t base);
     /* The caller sets these fields before a run. */
     uint64_t target;         /**< No change that ends after this position is applied. */
     bzd_walk_visit_fn visit; /**< If this is set, the store gets no keys, but only the keyspace map. */
     void *user;
     /* These fields are the state of a run. */
-    struct bzd_store store;
     bool has_store, has_loaded, has_reached_target;
     uint64_t log_start; /**< the position at which the log of the base begins */
     uint64_t position;  /**< the end of the last WAL group that was read */
     uint64_t records;
+    /* These fields describe the history. */
+    const uint64_t *base_ends; /**< for each base, oldest first, the log position at which it becomes exact */
+    size_t base_count;
+    struct bzd_timeline timeline;
+    struct bzd_manifest manifest;           /**< only for a directory */
+    struct bzd_buffer marks, ends, serials; /**< storage for the arrays, when a directory is read */
+    /** Reads a base and the log after it, until the log ends or `has_reached_target` is set. */
+    blitzdb_status (*read)(struct bzd_walk *walk, size_t base);
+    /* The large fields come last, which keeps the offsets of the others short. */
+    blitzdb_env env;
+    blitzdb_history_options options;
+    struct bzd_progress progress;
+    struct bzd_store store; /**< valid if `has_store` */
     blitzdb_error error;
 };
 

@@ -17,11 +17,11 @@ struct bzd_orders {
     struct bzd_observer observer;
     /* These fields are changed under `lock`, and read without it. A change of `is_wanted` also requires the
      * write locks of all shards. */
-    _Atomic bool is_wanted[BLITZDB_KEYSPACES_MAX]; /**< indexed by selected keyspace */
     _Atomic uint32_t wanted_count;
     _Atomic uint32_t unsorted_count;
     _Atomic uint64_t map_version; /**< the keyspace map's version when the trees were assigned */
     _Atomic uint32_t next_shard;  /**< the shard in which sorting continues */
+    _Atomic bool is_wanted[BLITZDB_KEYSPACES_MAX]; /**< indexed by selected keyspace */
     /* guarded by `lock` */
     unsigned sorted_keyspace; /**< the stored keyspace (see store/keyspaces.h) that is being sorted */
     uint64_t next_bucket;     /**< the scan cursor in that shard's table */

@@ -22,7 +22,6 @@
 
 struct bzd_tracked_key {
     struct bzd_watch name;        /**< its node in the transaction's hash table of keys */
-    struct bzd_watch watch;       /**< registered in its shard from the first pause on */
     struct bzd_tracked_key *next; /**< the next key of the transaction */
     struct bzd_tracked_key *next_in_use;
     bool is_in_use; /**< The table holds the transaction's state. */
@@ -39,6 +38,7 @@ struct bzd_tracked_key {
     bzd_ref coming;                        /**< during an exchange, the block that will replace that entry */
     uint64_t expired_keys, expired_fields; /**< expired data that the transaction's writes have replaced */
     struct bzd_slice key;
+    struct bzd_watch watch; /**< registered in its shard from the first pause on */
 };
 
 /** Initializes a tracked key. The structure must be followed by room for the bytes of the key. */

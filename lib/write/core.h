@@ -111,25 +111,25 @@ struct bzd_large_changes {
 
 struct bzd_core {
     /* constant after open */
-    void *allocation;     /**< the block in which the core was aligned to a cache line */
-    blitzdb_stem_fn stem; /**< may be NULL */
-    void *stem_user;
     uint32_t keyspace_count;
     /** Indexed by selected keyspace; they are stored in `handle_room`. */
     struct blitzdb *handles[BZD_DURABILITIES];
     struct bzd_fast_paths *fast_paths;
     uint32_t durability;
-    uint32_t sync_interval_ms;
-    uint32_t snapshot_interval_s;
-    uint64_t snapshot_min_changes;
-    uint64_t snapshot_log_bytes;
     bool has_thread; /**< the background thread runs */
     bool has_log;    /**< The database has a WAL, so writes are always logged. */
     /** The log has no files (log/consensus_log.h), and the database is a replica while it is a follower. */
     bool uses_consensus;
     char *dir; /**< NULL if the database is only in memory */
-    blitzdb_file *lock_file;
     blitzdb_env env;
+    uint32_t sync_interval_ms;
+    uint32_t snapshot_interval_s;
+    uint64_t snapshot_min_changes;
+    uint64_t snapshot_log_bytes;
+    blitzdb_file *lock_file;
+    void *allocation;     /**< the block in which the core was aligned to a cache line */
+    blitzdb_stem_fn stem; /**< may be NULL */
+    void *stem_user;
     struct bzd_logger logger;
     struct bzd_recovery_result recovered;
     /* atomic; every call reads these, so they are kept apart from the fields that calls write */

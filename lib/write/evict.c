@@ -41,7 +41,6 @@ enum {
 /** The state of the eviction that one write performs. */
 struct hunt {
     struct bzd_core *core;
-    struct bzd_victims search;
     uint64_t wanted_bytes;
     uint64_t freed_bytes;
     size_t evicted;
@@ -51,6 +50,7 @@ struct hunt {
     bool has_deferred;
     uint64_t sampled_entries; /**< the entries that the hand has passed in searches */
     uint64_t deferred_bytes;  /**< the bytes of the deferred victims, except the first */
+    struct bzd_victims search;
 };
 
 /** What one write's eviction finds in a shard while it holds the shard's lock. */

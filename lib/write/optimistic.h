@@ -32,7 +32,6 @@ struct bzd_optimistic {
     uint8_t *room;      /**< ::BZD_OPTIMISTIC_ROOM_BYTES for its first keys, which are not freed one by one */
     size_t room_used;   /**< SIZE_MAX once `names` has all keys */
     uint64_t hash_bits; /**< a Bloom filter of its keys; each sets bit (hash mod 64) */
-    struct bzd_shard_set shards; /**< the shards of all its keys */
     /** The transaction may wait for shards from this index on without breaking the lock order. */
     uint32_t locked_end;
     bool is_working;
@@ -53,6 +52,7 @@ struct bzd_optimistic {
     int64_t due_ms; /**< None of its keys expires before this time. */
     uint64_t map_version, window, writes;
     uint32_t unique_indexes_made;
+    struct bzd_shard_set shards; /**< the shards of all its keys */
 };
 
 /** Implements blitzdb_section_add_keys(). A zeroed structure with `due_ms` and `room` set is paused and has

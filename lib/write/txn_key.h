@@ -30,10 +30,6 @@ struct bzd_txn_key {
     /** The key's entry in the table, or 0. It may have expired, and the key is then not `present`. */
     bzd_ref old_ref;
     const uint8_t *old_block; /**< its address */
-    /* the key's state as the transaction sees it, including staged changes */
-    bool present;
-    bool had_expired;     /**< The entry in the table had expired when the transaction began. */
-    struct bzd_entry now; /**< valid if `present` */
     /* the change that the commit will make */
     enum bzd_change change;
     bool has_records;        /**< The transaction has encoded records about this key. */
@@ -41,6 +37,10 @@ struct bzd_txn_key {
     /** The block to publish. It is 0 if there is none, or if the entry in the table was changed in place. */
     bzd_ref staged;
     struct bzd_undo *undo; /**< the undo log for patches that were made in place */
+    /* the key's state as the transaction sees it, including staged changes */
+    bool present;
+    bool had_expired;     /**< The entry in the table had expired when the transaction began. */
+    struct bzd_entry now; /**< valid if `present` */
 };
 
 /** Returns true if the key holds a collection, so that a call on a string must return WRONG_TYPE. */
