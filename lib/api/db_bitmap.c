@@ -219,7 +219,7 @@ static blitzdb_status stage_large(const blitzdb *inside, struct bzd_txn_key *txn
     if (status == BLITZDB_OK)
         status = stage_patches(txn, txn_key, &patches);
     else if (status == BLITZDB_CONDITION_FAILED)
-        status = bzd_txn_stage_entry(txn_key, result, BZD_CHANGE_SET);
+        status = bzd_txn_stage_entry(txn_key, &result, BZD_CHANGE_SET);
     bzd_buffer_deinit(&patches);
     return status;
 }

@@ -79,7 +79,7 @@ static blitzdb_status run_write(const struct bzd_call *call, blitzdb *inside) {
 }
 
 /** Fills in the remaining fields of `call` so that it runs `change`, and submits the call. */
-static blitzdb_status submit(struct bzd_call call, blitzdb *db, blitzdb_status (*change)(struct hll_write *),
+static blitzdb_status submit(struct bzd_call *call, blitzdb *db, blitzdb_status (*change)(struct hll_write *),
                              const blitzdb_hyperloglog_options *given) {
     blitzdb_hyperloglog_options options = {0};
     if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof options))
@@ -88,9 +88,9 @@ static blitzdb_status submit(struct bzd_call call, blitzdb *db, blitzdb_status (
         memcpy(&options, given, given->struct_size);
     const struct hll_write_arguments arguments = {
         change, options.sparse_size_max != 0 ? options.sparse_size_max : HLL_SPARSE_SIZE_DEFAULT};
-    call.run = run_write;
-    call.arguments = bzd_slice_of(&arguments, sizeof arguments);
-    return bzd_call_submit(&call, db);
+    call->run = run_write;
+    call->arguments = bzd_slice_of(&arguments, sizeof arguments);
+    return bzd_call_submit(call, db);
 }
 
 /** Decodes the target's HyperLogLog into `write->hll`. After NOT_FOUND, `write->hll` is empty. */
@@ -118,11 +118,11 @@ static blitzdb_status add_elements(struct hll_write *write) {
 blitzdb_status blitzdb_hyperloglog_add(blitzdb *db, const void *key, size_t key_size, size_t count,
                                        const blitzdb_element elements[],
                                        const blitzdb_hyperloglog_options *options, int *changed_out) {
-    const struct bzd_call call = {.target = bzd_call_key(db, key, key_size),
-                                  .element_count = count,
-                                  .elements = elements,
-                                  .results = &(struct hll_write_results){.changed = changed_out}};
-    return submit(call, db, add_elements, options);
+    struct bzd_call call = {.target = bzd_call_key(db, key, key_size),
+                            .element_count = count,
+                            .elements = elements,
+                            .results = &(struct hll_write_results){.changed = changed_out}};
+    return submit(&call, db, add_elements, options);
 }
 
 static blitzdb_status add_to_union(void *all, struct bzd_slice string) {
@@ -165,11 +165,11 @@ blitzdb_status blitzdb_hyperloglog_merge(blitzdb *db, size_t count, const blitzd
                                          blitzdb_status statuses_out[]) {
     if (target == NULL)
         return BLITZDB_INVALID;
-    const struct bzd_call call = {.target = *target,
-                                  .count = count,
-                                  .sources = sources,
-                                  .results = &(struct hll_write_results){.statuses = statuses_out}};
-    return submit(call, db, merge_sources, options);
+    struct bzd_call call = {.target = *target,
+                            .count = count,
+                            .sources = sources,
+                            .results = &(struct hll_write_results){.statuses = statuses_out}};
+    return submit(&call, db, merge_sources, options);
 }
 
 static blitzdb_status make_dense(struct hll_write *write) {
@@ -182,9 +182,9 @@ static blitzdb_status make_dense(struct hll_write *write) {
 
 blitzdb_status blitzdb_hyperloglog_make_dense(blitzdb *db, const void *key, size_t key_size,
                                               int *changed_out) {
-    const struct bzd_call call = {.target = bzd_call_key(db, key, key_size),
-                                  .results = &(struct hll_write_results){.changed = changed_out}};
-    return submit(call, db, make_dense, NULL);
+    struct bzd_call call = {.target = bzd_call_key(db, key, key_size),
+                            .results = &(struct hll_write_results){.changed = changed_out}};
+    return submit(&call, db, make_dense, NULL);
 }
 
 /* -- Counting ---------------------------------------------------------------------------------------- */
@@ -241,10 +241,9 @@ blitzdb_status blitzdb_hyperloglog_count_and_cache(blitzdb *db, const void *key,
     int changed = 0;
     blitzdb_status status = bzd_string_view(db, key, key_size, read_cached, &cached);
     *count_out = (uint64_t)cached;
-    const struct bzd_call call = {.target = bzd_call_key(db, key, key_size),
-                                  .results =
-                                      &(struct hll_write_results){.changed = &changed, .count = count_out}};
-    if (cached < 0 && submit(call, db, cache_estimate, NULL) != BLITZDB_OK) {
+    struct bzd_call call = {.target = bzd_call_key(db, key, key_size),
+                            .results = &(struct hll_write_results){.changed = &changed, .count = count_out}};
+    if (cached < 0 && submit(&call, db, cache_estimate, NULL) != BLITZDB_OK) {
         changed = 0;
         status = blitzdb_hyperloglog_count(db, key, key_size, count_out);
     }

@@ -86,18 +86,18 @@ static blitzdb_status run(const struct bzd_call *call, blitzdb *inside) {
  * Submits a write. Copies its result, which has `result_size` bytes, to `result_out`, unless `result_out` is
  * NULL or a batch keeps the call.
  */
-static blitzdb_status submit(blitzdb *db, struct bzd_slice key, struct key_write write,
+static blitzdb_status submit(blitzdb *db, struct bzd_slice key, const struct key_write *write,
                              struct bzd_slice bytes, void *result_out, size_t result_size) {
-    const bool is_set = write.kind == KEY_WRITE_SET;
-    const bool grows =
-        write.kind != KEY_WRITE_DEL && write.kind != KEY_WRITE_EXPIRE_AT && write.kind != KEY_WRITE_PERSIST;
-    const blitzdb_element expected = {.data = is_set ? write.options.expected : NULL,
-                                      .size = is_set ? write.options.expected_size : 0};
+    const bool is_set = write->kind == KEY_WRITE_SET;
+    const bool grows = write->kind != KEY_WRITE_DEL && write->kind != KEY_WRITE_EXPIRE_AT &&
+                       write->kind != KEY_WRITE_PERSIST;
+    const blitzdb_element expected = {.data = is_set ? write->options.expected : NULL,
+                                      .size = is_set ? write->options.expected_size : 0};
     union key_result result = {0};
     const struct bzd_call call = {.run = run,
                                   .target = bzd_call_key(db, key.data, key.size),
                                   .growth = grows ? BZD_ENTRY_HEADER_MAX + key.size + bytes.size : 0,
-                                  .arguments = bzd_slice_of(&write, sizeof write),
+                                  .arguments = bzd_slice_of(write, sizeof *write),
                                   .more = bytes,
                                   .element_count = is_set,
                                   .elements = &expected,
@@ -124,47 +124,47 @@ blitzdb_status bzd_scoped_set_with(blitzdb *db, const void *key, size_t key_size
     }
     if (write.options.durability != BLITZDB_DURABILITY_DEFAULT)
         return bzd_refuse(db, "a transaction or a batch has one durability; pass it to the commit");
-    return submit(db, bzd_slice_of(key, key_size), write, bzd_slice_of(value, value_size), NULL, 0);
+    return submit(db, bzd_slice_of(key, key_size), &write, bzd_slice_of(value, value_size), NULL, 0);
 }
 
 blitzdb_status bzd_scoped_del(blitzdb *db, const void *key, size_t key_size) {
     const struct key_write write = {.kind = KEY_WRITE_DEL};
-    return submit(db, bzd_slice_of(key, key_size), write, no_bytes, NULL, 0);
+    return submit(db, bzd_slice_of(key, key_size), &write, no_bytes, NULL, 0);
 }
 
 blitzdb_status bzd_scoped_increment(blitzdb *db, const void *key, size_t key_size, int64_t delta,
                                     int64_t *result_out) {
     const struct key_write write = {.kind = KEY_WRITE_INCREMENT, .number = delta};
-    return submit(db, bzd_slice_of(key, key_size), write, no_bytes, result_out, sizeof *result_out);
+    return submit(db, bzd_slice_of(key, key_size), &write, no_bytes, result_out, sizeof *result_out);
 }
 
 blitzdb_status bzd_scoped_increment_double(blitzdb *db, const void *key, size_t key_size, double delta,
                                            double *result_out) {
     const struct key_write write = {.kind = KEY_WRITE_INCREMENT_DOUBLE, .real = delta};
-    return submit(db, bzd_slice_of(key, key_size), write, no_bytes, result_out, sizeof *result_out);
+    return submit(db, bzd_slice_of(key, key_size), &write, no_bytes, result_out, sizeof *result_out);
 }
 
 blitzdb_status bzd_scoped_append(blitzdb *db, const void *key, size_t key_size, const void *data,
                                  size_t data_size, size_t *value_size_out) {
     const struct key_write write = {.kind = KEY_WRITE_APPEND};
-    return submit(db, bzd_slice_of(key, key_size), write, bzd_slice_of(data, data_size), value_size_out,
+    return submit(db, bzd_slice_of(key, key_size), &write, bzd_slice_of(data, data_size), value_size_out,
                   sizeof *value_size_out);
 }
 
 blitzdb_status bzd_scoped_set_range(blitzdb *db, const void *key, size_t key_size, size_t offset,
                                     const void *data, size_t data_size, size_t *value_size_out) {
     const struct key_write write = {.kind = KEY_WRITE_SET_RANGE, .offset = offset};
-    return submit(db, bzd_slice_of(key, key_size), write, bzd_slice_of(data, data_size), value_size_out,
+    return submit(db, bzd_slice_of(key, key_size), &write, bzd_slice_of(data, data_size), value_size_out,
                   sizeof *value_size_out);
 }
 
 blitzdb_status bzd_scoped_expire_at(blitzdb *db, const void *key, size_t key_size, int64_t expire_at_ms,
                                     unsigned flags) {
     const struct key_write write = {.kind = KEY_WRITE_EXPIRE_AT, .flags = flags, .number = expire_at_ms};
-    return submit(db, bzd_slice_of(key, key_size), write, no_bytes, NULL, 0);
+    return submit(db, bzd_slice_of(key, key_size), &write, no_bytes, NULL, 0);
 }
 
 blitzdb_status bzd_scoped_persist(blitzdb *db, const void *key, size_t key_size) {
     const struct key_write write = {.kind = KEY_WRITE_PERSIST};
-    return submit(db, bzd_slice_of(key, key_size), write, no_bytes, NULL, 0);
+    return submit(db, bzd_slice_of(key, key_size), &write, no_bytes, NULL, 0);
 }

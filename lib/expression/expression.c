@@ -61,26 +61,27 @@ static bool accept_token(struct compiler *compiler, const char *token) {
     return true;
 }
 
-static bool emit(struct compiler *compiler, struct bzd_instruction instruction) {
-    compiler->stack_size = compiler->stack_size + 1 - instruction.count;
+static bool emit(struct compiler *compiler, const struct bzd_instruction *instruction) {
+    compiler->stack_size = compiler->stack_size + 1 - instruction->count;
     compiler->ends_with_null =
-        instruction.operation == BZD_OP_CONSTANT && instruction.constant.kind == BLITZDB_DATUM_NONE;
+        instruction->operation == BZD_OP_CONSTANT && instruction->constant.kind == BLITZDB_DATUM_NONE;
     if (compiler->instruction_count == BZD_EXPRESSION_INSTRUCTIONS_MAX)
         return fail_at(compiler, compiler->at, "More than 8192 operands and operators");
     if (compiler->stack_size > BZD_EVALUATION_STACK_MAX)
         return fail_at(compiler, compiler->at, "Too many nested arguments");
     if (compiler->expression != NULL)
-        compiler->expression->instructions[compiler->instruction_count] = instruction;
+        compiler->expression->instructions[compiler->instruction_count] = *instruction;
     compiler->instruction_count++;
     return true;
 }
 
 static bool emit_operation(struct compiler *compiler, size_t operation, size_t count) {
-    return emit(compiler, (struct bzd_instruction){.operation = (uint8_t)operation, .count = (uint8_t)count});
+    return emit(compiler,
+                &(struct bzd_instruction){.operation = (uint8_t)operation, .count = (uint8_t)count});
 }
 
 static bool emit_constant(struct compiler *compiler, blitzdb_datum constant) {
-    return emit(compiler, (struct bzd_instruction){.operation = BZD_OP_CONSTANT, .constant = constant});
+    return emit(compiler, &(struct bzd_instruction){.operation = BZD_OP_CONSTANT, .constant = constant});
 }
 
 /**
@@ -121,7 +122,7 @@ static bool parse_property(struct compiler *compiler) {
         expression->property_count += number == expression->property_count;
     }
     return emit(compiler,
-                (struct bzd_instruction){.operation = BZD_OP_PROPERTY, .property = (uint8_t)number});
+                &(struct bzd_instruction){.operation = BZD_OP_PROPERTY, .property = (uint8_t)number});
 }
 
 static struct bzd_slice read_since(const struct compiler *compiler, size_t begin) {

@@ -13,16 +13,16 @@ static const double half_equator_m = 20037726.37;
 struct geohash_strip {
     double limit;
     int depth;
-    uint64_t index;
+    uint32_t index;
 };
 
 static struct geohash_strip strip_at(double degrees, double limit, int depth) {
-    return (struct geohash_strip){limit, depth, (uint64_t)((degrees + limit) / (2 * limit) * (1 << depth))};
+    return (struct geohash_strip){limit, depth, (uint32_t)((degrees + limit) / (2 * limit) * (1 << depth))};
 }
 
 /** Returns the degrees at which a strip begins (side 0) or ends (side 1). */
 static double edge(struct geohash_strip strip, unsigned side) {
-    double share = (double)(strip.index + side) / (1 << strip.depth);
+    double share = ((double)strip.index + side) / (1 << strip.depth);
     /* The product is a separate statement, because a fused multiply-add would round differently. */
     double degrees = share * (2 * strip.limit);
     return degrees - strip.limit;
@@ -31,7 +31,7 @@ static double edge(struct geohash_strip strip, unsigned side) {
 /** Returns the previous (-1) or the next (1) strip. The first strip follows the last. */
 static struct geohash_strip beside(struct geohash_strip strip, int way) {
     if (way != 0)
-        strip.index = (strip.index + (uint64_t)way) % ((uint64_t)1 << strip.depth);
+        strip.index = (strip.index + (uint32_t)way) % (1u << strip.depth);
     return strip;
 }
 
@@ -54,7 +54,7 @@ double bzd_geohash_encode(blitzdb_geo_point point) {
 }
 
 static double middle(uint64_t bits, double limit) {
-    struct geohash_strip strip = {limit, GEOHASH_DEPTH, bzd_z_order_gather(bits)};
+    struct geohash_strip strip = {limit, GEOHASH_DEPTH, (uint32_t)bzd_z_order_gather(bits)};
     double degrees = (edge(strip, 0) + edge(strip, 1)) / 2;
     return degrees < limit ? degrees : limit;
 }

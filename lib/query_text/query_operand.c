@@ -36,7 +36,7 @@ static void tag(struct bzd_reader *reader, const blitzdb_field *field) {
     struct bzd_token value;
     const uint32_t test =
         bzd_reader_accept_pattern(reader, &value) ? BLITZDB_TEST_PATTERN : plain_tag(reader, field, &value);
-    bzd_reader_push_bytes(reader, (blitzdb_filter){.test = test}, field, value);
+    bzd_reader_push_bytes(reader, &(blitzdb_filter){.test = test}, field, value);
 }
 
 void bzd_operand_tags(struct bzd_reader *reader, const blitzdb_field *field) {
@@ -104,7 +104,7 @@ static void push_range(struct bzd_reader *reader, const blitzdb_field *field, co
     range.flags |= strip(&upper, '(') ? BLITZDB_FILTER_BELOW : 0U;
     range.value = bound_of(reader, lower);
     range.upper = bound_of(reader, upper);
-    bzd_reader_push(reader, range);
+    bzd_reader_push(reader, &range);
 }
 
 void bzd_operand_comparison(struct bzd_reader *reader, const blitzdb_field *field) {
@@ -130,10 +130,10 @@ void bzd_operand_comparison(struct bzd_reader *reader, const blitzdb_field *fiel
 
 static void push_within(struct bzd_reader *reader, const blitzdb_field *field, blitzdb_bytes centre,
                         double radius) {
-    bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_WITHIN,
-                                             .field = field->name,
-                                             .value = {.kind = BLITZDB_DATUM_BYTES, .bytes = centre},
-                                             .upper = {.kind = BLITZDB_DATUM_REAL, .real = radius}});
+    bzd_reader_push(reader, &(blitzdb_filter){.test = BLITZDB_TEST_WITHIN,
+                                              .field = field->name,
+                                              .value = {.kind = BLITZDB_DATUM_BYTES, .bytes = centre},
+                                              .upper = {.kind = BLITZDB_DATUM_REAL, .real = radius}});
 }
 
 /** Returns the length of a unit in metres, or 0 for an unknown unit. */
@@ -302,7 +302,7 @@ void bzd_operand_nearest(struct bzd_reader *reader) {
     yield_distance(reader, field, near, later_name.size > 0 ? later_name : attributes.distance_name);
     reader->search->nearest = (uint64_t)count;
     if (count == 0)
-        bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});
+        bzd_reader_push_empty(reader, BLITZDB_TEST_OR);
 }
 
 void bzd_operand_bracket(struct bzd_reader *reader, const blitzdb_field *field) {

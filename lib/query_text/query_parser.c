@@ -42,20 +42,20 @@ static bool skip_to_word(struct bzd_reader *reader) {
 
 /* ---- Words ---- */
 
-/** Pushes an OR that has a copy of `filter` for each field in `fields`. */
-static void push_text(struct bzd_reader *reader, blitzdb_filter filter, uint64_t fields,
+/** Pushes an OR that has a copy of `filter` for each field in `fields`. It changes `filter`. */
+static void push_text(struct bzd_reader *reader, blitzdb_filter *filter, uint64_t fields,
                       struct bzd_token text) {
     const blitzdb_index *index = reader->index;
     size_t first = reader->count;
-    if (index->language == NULL || filter.test != BLITZDB_TEST_EQUAL)
-        filter.flags = 0;
+    if (index->language == NULL || filter->test != BLITZDB_TEST_EQUAL)
+        filter->flags = 0;
     else if ((reader->options->flags & BLITZDB_SEARCH_VERBATIM) != 0)
-        filter.flags |= BLITZDB_FILTER_VERBATIM;
+        filter->flags |= BLITZDB_FILTER_VERBATIM;
     for (size_t i = 0; i < index->field_count; i++)
         if ((fields >> i & 1) != 0)
             bzd_reader_push_bytes(reader, filter, &index->fields[i], text);
     if (fields == 0)
-        bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});
+        bzd_reader_push_empty(reader, BLITZDB_TEST_OR);
     bzd_reader_join(reader, first, BLITZDB_TEST_OR);
 }
 
@@ -78,7 +78,7 @@ static void word(struct bzd_reader *reader) {
     const uint32_t test =
         bzd_reader_accept_pattern(reader, &text) ? BLITZDB_TEST_PATTERN : plain_word(reader, &text);
     if (test != BLITZDB_TEST_EQUAL || !is_stop_word(reader, text))
-        push_text(reader, (blitzdb_filter){.test = test}, reader->fields, text);
+        push_text(reader, &(blitzdb_filter){.test = test}, reader->fields, text);
     else
         bzd_reader_step(reader);
 }
@@ -91,7 +91,7 @@ static void fuzzy_word(struct bzd_reader *reader) {
     const struct bzd_token text = bzd_reader_value(reader, bzd_reader_word(reader));
     for (int64_t i = 0; i < filter.upper.integer; i++)
         bzd_reader_expect(reader, "%");
-    push_text(reader, filter, reader->fields, text);
+    push_text(reader, &filter, reader->fields, text);
 }
 
 static void words(struct bzd_reader *reader) {
@@ -110,7 +110,7 @@ static void push_quoted(struct bzd_reader *reader, struct bzd_token text) {
     filter.upper.bytes.data = blitzdb_search_stop_words(reader->index, &filter.upper.bytes.size);
     if ((reader->options->flags & BLITZDB_SEARCH_KEEP_STOP_WORDS) == 0)
         filter.flags |= BLITZDB_FILTER_SKIP_STOP_WORDS;
-    push_text(reader, filter, fields, text);
+    push_text(reader, &filter, fields, text);
 }
 
 static void phrase(struct bzd_reader *reader) {
@@ -193,7 +193,7 @@ static void presence(struct bzd_reader *reader) {
     bzd_reader_expect(reader, "@");
     const blitzdb_field *field = field_name(reader);
     if (bzd_reader_expect(reader, ")"))
-        bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_PRESENT, .field = field->name});
+        bzd_reader_push(reader, &(blitzdb_filter){.test = BLITZDB_TEST_PRESENT, .field = field->name});
 }
 
 /* ---- And, or, not ---- */
@@ -220,7 +220,7 @@ static void bare_factor(struct bzd_reader *reader) {
     } else if (bzd_reader_accept(reader, "\"")) {
         phrase(reader);
     } else if (accept_lone_star(reader)) {
-        bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_AND});
+        bzd_reader_push_empty(reader, BLITZDB_TEST_AND);
     } else if (bzd_reader_accept(reader, "%")) {
         fuzzy_word(reader);
     } else if (bzd_reader_accept(reader, "~")) {
@@ -325,7 +325,7 @@ static void whole_query(struct bzd_reader *reader) {
     if (skip_to_factor(reader) || reader->at < reader->end)
         expression(reader);
     if (reader->count == 0) /* There is no word to search for, so nothing is found. */
-        bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});
+        bzd_reader_push_empty(reader, BLITZDB_TEST_OR);
     if (bzd_reader_accept(reader, "=>") && bzd_reader_expect(reader, "["))
         bzd_operand_nearest(reader);
     bzd_reader_peek(reader, ""); /* This skips blanks. */

@@ -256,24 +256,28 @@ uint32_t bzd_reader_affix_test(struct bzd_reader *reader, bool has_star_before, 
 
 /* ---- The stack ---- */
 
-void bzd_reader_push(struct bzd_reader *reader, blitzdb_filter filter) {
+void bzd_reader_push(struct bzd_reader *reader, const blitzdb_filter *filter) {
     if (!bzd_reader_step(reader))
         return;
     if (reader->count == reader->capacity) {
         size_t capacity = reader->capacity > 0 ? 2 * reader->capacity : 8;
-        blitzdb_filter *stack = bzd_realloc(reader->env, reader->stack, capacity * sizeof filter);
+        blitzdb_filter *stack = bzd_realloc(reader->env, reader->stack, capacity * sizeof *filter);
         if (allocated(reader, stack) == NULL)
             return;
         reader->stack = stack;
         reader->capacity = capacity;
     }
-    reader->stack[reader->count++] = filter;
+    reader->stack[reader->count++] = *filter;
 }
 
-void bzd_reader_push_bytes(struct bzd_reader *reader, blitzdb_filter filter, const blitzdb_field *field,
+void bzd_reader_push_empty(struct bzd_reader *reader, uint32_t test) {
+    bzd_reader_push(reader, &(blitzdb_filter){.test = test});
+}
+
+void bzd_reader_push_bytes(struct bzd_reader *reader, blitzdb_filter *filter, const blitzdb_field *field,
                            struct bzd_token bytes) {
-    filter.field = field->name;
-    filter.value = (blitzdb_datum){.kind = BLITZDB_DATUM_BYTES, .bytes = {bytes.data, bytes.size}};
+    filter->field = field->name;
+    filter->value = (blitzdb_datum){.kind = BLITZDB_DATUM_BYTES, .bytes = {bytes.data, bytes.size}};
     bzd_reader_push(reader, filter);
 }
 
@@ -286,5 +290,5 @@ void bzd_reader_join(struct bzd_reader *reader, size_t first, uint32_t test) {
         return;
     memcpy(parts, reader->stack + first, count * sizeof(*parts));
     reader->count = first;
-    bzd_reader_push(reader, (blitzdb_filter){.test = test, .parts = parts, .part_count = count});
+    bzd_reader_push(reader, &(blitzdb_filter){.test = test, .parts = parts, .part_count = count});
 }

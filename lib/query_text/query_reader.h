@@ -120,10 +120,13 @@ bool bzd_reader_accept_pattern(struct bzd_reader *reader, struct bzd_token *patt
 uint32_t bzd_reader_affix_test(struct bzd_reader *reader, bool has_star_before, bool has_star_after,
                                struct bzd_token *word);
 
-void bzd_reader_push(struct bzd_reader *reader, blitzdb_filter filter);
+void bzd_reader_push(struct bzd_reader *reader, const blitzdb_filter *filter);
 
-/** Pushes a copy of `filter` that compares `field` with `bytes`. */
-void bzd_reader_push_bytes(struct bzd_reader *reader, blitzdb_filter filter, const blitzdb_field *field,
+/** Pushes a filter without parts. An empty AND matches every key, and an empty OR matches none. */
+void bzd_reader_push_empty(struct bzd_reader *reader, uint32_t test);
+
+/** Makes `filter` compare `field` with `bytes`, and pushes a copy of it. */
+void bzd_reader_push_bytes(struct bzd_reader *reader, blitzdb_filter *filter, const blitzdb_field *field,
                            struct bzd_token bytes);
 
 /** Replaces the filters from `first` on, if there are any, by one filter that has them as its parts. */

@@ -142,7 +142,7 @@ blitzdb_status bzd_change_append(struct bzd_txn *txn, struct bzd_txn_key *txn_ke
     if (!txn_key->present || txn_key->change == BZD_CHANGE_SET)
         return txn_key->present ? BLITZDB_OK : replace(txn, txn_key, NULL, 0);
     /* Appending nothing counts as a write. The cheapest record that says so repeats the expiry. */
-    return bzd_txn_stage_entry(txn_key, txn_key->now, BZD_CHANGE_EXPIRY);
+    return bzd_txn_stage_entry(txn_key, &txn_key->now, BZD_CHANGE_EXPIRY);
 }
 
 blitzdb_status bzd_change_set_range(struct bzd_txn *txn, struct bzd_txn_key *txn_key,

@@ -45,7 +45,7 @@ blitzdb_status bzd_large_string_stage(struct bzd_large_string *large, struct bzd
         bzd_string_blob_retain(large->replaced);
     const struct bzd_entry entry = {
         .value = bzd_string_blob_value(large->blob), .expire_at_ms = expire_at_ms, .blob = large->blob};
-    status = bzd_txn_stage_entry(txn_key, entry, BZD_CHANGE_SET);
+    status = bzd_txn_stage_entry(txn_key, &entry, BZD_CHANGE_SET);
     large->is_joined = status == BLITZDB_OK && bzd_parts_log_is_valid(&large->parts, txn->core) &&
                        bzd_txn_may_log_parts(txn) && txn_key->keyspace == large->keyspace;
     if (!large->is_joined)

@@ -158,7 +158,7 @@ static blitzdb_status reserve_range(struct bzd_txn *txn, struct bzd_txn_key *txn
     blitzdb_status status = BLITZDB_OK;
     if (txn_key->change == BZD_CHANGE_SET && txn_key->staged == 0 && txn_key->now.blob == NULL)
         status =
-            bzd_txn_stage_entry(txn_key, txn_key->now,
+            bzd_txn_stage_entry(txn_key, &txn_key->now,
                                 BZD_CHANGE_SET); /* The commit would have overwritten the value in place. */
     if (status == BLITZDB_OK && txn_key->change == BZD_CHANGE_SET)
         status = bzd_txn_record_set(txn, txn_key);
@@ -230,7 +230,7 @@ blitzdb_status bzd_patch_stage_copy(struct bzd_txn *txn, const struct bzd_txn_ke
         is_worth_naming(txn, from) && bzd_txn_may_log_parts(txn) && bzd_assignment_may_name_source(txn, from);
     blitzdb_status status = refers ? bzd_txn_reserve(txn, &record, false) : BLITZDB_OK;
     if (status == BLITZDB_OK)
-        status = bzd_txn_stage_entry(to, from->now, BZD_CHANGE_SET);
+        status = bzd_txn_stage_entry(to, &from->now, BZD_CHANGE_SET);
     if (status == BLITZDB_OK && refers)
         bzd_txn_record(txn, to, &record);
     return status;

@@ -203,12 +203,13 @@ void bzd_txn_stage(struct bzd_txn_key *txn_key, bzd_ref ref, enum bzd_change cha
     bzd_entry_decode(bzd_arena_at(txn_key->shard->arena, ref), &txn_key->now);
 }
 
-__attribute__((noinline)) blitzdb_status bzd_txn_stage_entry(struct bzd_txn_key *txn_key,
-                                                             struct bzd_entry entry, enum bzd_change change) {
-    entry.keyspace = txn_key->keyspace;
-    entry.key = txn_key->key;
+__attribute__((noinline)) blitzdb_status
+bzd_txn_stage_entry(struct bzd_txn_key *txn_key, const struct bzd_entry *entry, enum bzd_change change) {
+    struct bzd_entry with_key = *entry;
+    with_key.keyspace = txn_key->keyspace;
+    with_key.key = txn_key->key;
     bzd_ref ref;
-    blitzdb_status status = bzd_shard_make_entry(txn_key->shard, &entry, &ref);
+    blitzdb_status status = bzd_shard_make_entry(txn_key->shard, &with_key, &ref);
     if (status == BLITZDB_OK)
         bzd_txn_stage(txn_key, ref, change);
     return status;
@@ -235,7 +236,7 @@ blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key, str
         return BLITZDB_OK;
     }
     if (expire_at_ms == 0 || expire_at_ms > bzd_txn_now_ms(txn))
-        return bzd_txn_stage_entry(txn_key, (struct bzd_entry){.value = value, .expire_at_ms = expire_at_ms},
+        return bzd_txn_stage_entry(txn_key, &(struct bzd_entry){.value = value, .expire_at_ms = expire_at_ms},
                                    BZD_CHANGE_SET);
     bzd_txn_del(txn_key);
     return BLITZDB_OK;
@@ -252,7 +253,7 @@ blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_ke
     enum bzd_change change = txn_key->change == BZD_CHANGE_SET ? BZD_CHANGE_SET : BZD_CHANGE_EXPIRY;
     struct bzd_entry entry = txn_key->now;
     entry.expire_at_ms = expire_at_ms;
-    return bzd_txn_stage_entry(txn_key, entry, change);
+    return bzd_txn_stage_entry(txn_key, &entry, change);
 }
 
 /** Makes room for records. If `is_all`, no other record will follow, so short ones need no allocation. */
@@ -312,7 +313,7 @@ blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_txn_key *txn_key, con
                               .collection = value->type->number};
     blitzdb_status status = bzd_txn_reserve(txn, record, false);
     if (status == BLITZDB_OK)
-        status = bzd_txn_stage_entry(txn_key, entry, txn_key->change);
+        status = bzd_txn_stage_entry(txn_key, &entry, txn_key->change);
     if (status == BLITZDB_OK)
         bzd_txn_record(txn, txn_key, record);
     return status;

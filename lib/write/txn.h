@@ -76,7 +76,7 @@ static inline bool bzd_txn_may_log_parts(const struct bzd_txn *txn) {
 /** Stages a block that holds a new entry for the key. */
 void bzd_txn_stage(struct bzd_txn_key *txn_key, bzd_ref ref, enum bzd_change change);
 /** Allocates a block for the key with the value and the expiry of `entry`, and stages it. */
-blitzdb_status bzd_txn_stage_entry(struct bzd_txn_key *txn_key, struct bzd_entry entry,
+blitzdb_status bzd_txn_stage_entry(struct bzd_txn_key *txn_key, const struct bzd_entry *entry,
                                    enum bzd_change change);
 /** Notes that the records of the transaction need at least this version of the log format. */
 void bzd_txn_need_format(struct bzd_txn *txn, uint32_t format);
