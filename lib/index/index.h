@@ -134,7 +134,7 @@ struct bzd_indexes {
 };
 
 /** Returns the indexes of a database, or NULL if it never had any. */
-static inline struct bzd_indexes *bzd_indexes_of(const struct bzd_core *core) {
+static inline __attribute__((always_inline)) struct bzd_indexes *bzd_indexes_of(const struct bzd_core *core) {
     return (struct bzd_indexes *)atomic_load(&core->indexes);
 }
 

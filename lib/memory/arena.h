@@ -163,7 +163,7 @@ bool bzd_arena_prepare(struct bzd_arena *arena);
 void bzd_arena_set_call(struct bzd_arena *arena, struct bzd_condition *call);
 
 /** Returns true if bzd_arena_prepare() has something to do. It needs no lock. */
-static inline bool bzd_arena_wants_region(const struct bzd_arena *arena) {
+static inline __attribute__((always_inline)) bool bzd_arena_wants_region(const struct bzd_arena *arena) {
     return atomic_load_explicit(&arena->wants_region, memory_order_relaxed);
 }
 
@@ -236,7 +236,7 @@ void bzd_arena_end_sweep(struct bzd_arena *arena);
 bool bzd_arena_trim(struct bzd_arena *arena);
 
 /** The number of the drain that goes on, 0: none. No lock. */
-static inline uint32_t bzd_arena_drain(const struct bzd_arena *arena) {
+static inline __attribute__((always_inline)) uint32_t bzd_arena_drain(const struct bzd_arena *arena) {
     return atomic_load_explicit(&arena->drain, memory_order_relaxed);
 }
 
@@ -266,7 +266,7 @@ bool bzd_arena_is_valid(struct bzd_arena *arena);
 
 /** How often the system was asked to map or unmap a region, which takes far longer than anything else here.
  * No lock. */
-static inline uint64_t bzd_arena_mappings(const struct bzd_arena *arena) {
+static inline __attribute__((always_inline)) uint64_t bzd_arena_mappings(const struct bzd_arena *arena) {
     return atomic_load_explicit(&arena->mappings, memory_order_relaxed);
 }
 

@@ -11,7 +11,7 @@
 
 #include "index/field.h"
 
-static inline struct bzd_slice bzd_datum_bytes(const blitzdb_datum *datum) {
+static inline __attribute__((always_inline)) struct bzd_slice bzd_datum_bytes(const blitzdb_datum *datum) {
     return bzd_slice_of(datum->bytes.data, datum->bytes.size);
 }
 

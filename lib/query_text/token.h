@@ -24,7 +24,7 @@ static inline struct bzd_token bzd_token_of_bytes(blitzdb_bytes bytes) {
     return (struct bzd_token){bytes.size > 0 ? bytes.data : "", bytes.size};
 }
 
-static inline struct bzd_slice bzd_token_slice(struct bzd_token token) {
+static inline __attribute__((always_inline)) struct bzd_slice bzd_token_slice(struct bzd_token token) {
     return bzd_slice_of(token.data, token.size);
 }
 

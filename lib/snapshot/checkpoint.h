@@ -129,7 +129,8 @@ void bzd_checkpoint_cancel(struct bzd_checkpoint *checkpoint);
 /** The same, and every later attempt is canceled, too. */
 void bzd_checkpoint_close(struct bzd_checkpoint *checkpoint);
 
-static inline bool bzd_checkpoint_is_running(const struct bzd_checkpoint *checkpoint) {
+static inline __attribute__((always_inline)) bool
+bzd_checkpoint_is_running(const struct bzd_checkpoint *checkpoint) {
     return atomic_load_explicit(&checkpoint->state, memory_order_acquire) != BZD_CHECKPOINT_IDLE;
 }
 

@@ -22,7 +22,7 @@
 
 #include "store/store.h"
 
-static inline bool bzd_compression_is_active(const struct bzd_store *store) {
+static inline __attribute__((always_inline)) bool bzd_compression_is_active(const struct bzd_store *store) {
     return __builtin_expect(atomic_load_explicit(&store->dictionaries.is_active, memory_order_relaxed), 0);
 }
 

@@ -56,7 +56,8 @@ void bzd_keyspaces_init(struct bzd_keyspaces *keyspaces, const blitzdb_env *env,
 void bzd_keyspaces_deinit(struct bzd_keyspaces *keyspaces);
 
 /** Returns the stored keyspace of a selected one. The result stays valid while any shard is locked. */
-static inline unsigned bzd_keyspaces_stored(const struct bzd_keyspaces *keyspaces, unsigned selected) {
+static inline __attribute__((always_inline)) unsigned
+bzd_keyspaces_stored(const struct bzd_keyspaces *keyspaces, unsigned selected) {
     return selected ^ atomic_load_explicit(&keyspaces->to_stored[selected], memory_order_relaxed);
 }
 

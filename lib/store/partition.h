@@ -94,12 +94,13 @@ void bzd_partition_clear(struct bzd_partition *partition);
 void bzd_partition_set_candidates(struct bzd_partition *partition, struct bzd_candidates *candidates);
 
 /** Returns the next partition of the same shard, or NULL. It needs no lock. */
-static inline struct bzd_partition *bzd_partition_next(const struct bzd_partition *partition) {
+static inline __attribute__((always_inline)) struct bzd_partition *
+bzd_partition_next(const struct bzd_partition *partition) {
     return atomic_load_explicit(&partition->next, memory_order_acquire);
 }
 
 /** Reads a counter of a partition or of a shard. It needs no lock. */
-static inline uint64_t bzd_counter_get(const _Atomic uint64_t *counter) {
+static inline __attribute__((always_inline)) uint64_t bzd_counter_get(const _Atomic uint64_t *counter) {
     return atomic_load_explicit(counter, memory_order_relaxed);
 }
 

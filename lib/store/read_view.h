@@ -116,7 +116,8 @@ static inline uint64_t bzd_view_position(size_t partition, uint64_t hash) {
     return (uint64_t)partition << 32 | bzd_table_scan_point(hash);
 }
 
-static inline blitzdb_status bzd_read_view_status(const struct bzd_read_view *view) {
+static inline __attribute__((always_inline)) blitzdb_status
+bzd_read_view_status(const struct bzd_read_view *view) {
     return atomic_load_explicit(&view->status, memory_order_relaxed);
 }
 

@@ -75,7 +75,7 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
 void bzd_store_deinit(struct bzd_store *store);
 
 /** Returns a number that changes whenever the keyspace map does. */
-static inline uint64_t bzd_store_map_version(const struct bzd_store *store) {
+static inline __attribute__((always_inline)) uint64_t bzd_store_map_version(const struct bzd_store *store) {
     return atomic_load_explicit(&store->keyspaces.version, memory_order_acquire);
 }
 
