@@ -53,8 +53,8 @@ static blitzdb_status lock_dir(struct bzd_core *core, const blitzdb_options *opt
 }
 
 /** What recovery has to know. */
-static struct bzd_recovery_request request_of(struct bzd_core *core, const blitzdb_options *options,
-                                              struct bzd_progress *progress) {
+static __attribute__((noinline)) struct bzd_recovery_request
+request_of(struct bzd_core *core, const blitzdb_options *options, struct bzd_progress *progress) {
     bzd_progress_init(progress, &core->env, options->progress, options->progress_user);
     return (struct bzd_recovery_request){.env = &core->env,
                                          .logger = &core->logger,

@@ -36,7 +36,7 @@ struct bzd_slice bzd_index_alias_key(const blitzdb *db, const char *alias,
 }
 
 static bool needs_lock(const blitzdb *db) {
-    static const struct bzd_shard_set none;
+    const struct bzd_shard_set none = {0};
     return db->section == NULL || memcmp(&db->section->shards, &none, sizeof none) == 0;
 }
 

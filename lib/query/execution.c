@@ -151,3 +151,8 @@ const struct bzd_field *bzd_execution_field(const struct bzd_execution *executio
             return &execution->view.fields[i];
     return NULL;
 }
+
+__attribute__((noinline)) const struct bzd_pairs *bzd_execution_tree(const struct bzd_execution *execution,
+                                                                     const struct bzd_field *field) {
+    return execution->view.trees[field - execution->view.fields];
+}

@@ -82,9 +82,7 @@ static inline bool bzd_execution_wants_hash(const struct bzd_execution *executio
     return (execution->query.flags & BLITZDB_QUERY_WHOLE_HASH) != 0;
 }
 
-static inline const struct bzd_pairs *bzd_execution_tree(const struct bzd_execution *execution,
-                                                         const struct bzd_field *field) {
-    return execution->view.trees[field - execution->view.fields];
-}
+const struct bzd_pairs *bzd_execution_tree(const struct bzd_execution *execution,
+                                           const struct bzd_field *field);
 
 #endif

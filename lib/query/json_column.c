@@ -22,7 +22,7 @@ static void arena_free(void *execution, void *memory) {
 }
 
 /** Returns an environment that allocates from the query's arena. A failed allocation ends the query. */
-static blitzdb_env arena_of(struct bzd_execution *execution) {
+static __attribute__((noinline)) blitzdb_env arena_of(struct bzd_execution *execution) {
     return (blitzdb_env){
         .user = execution, .alloc = arena_alloc, .realloc = arena_realloc, .free = arena_free};
 }

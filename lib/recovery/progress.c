@@ -2,8 +2,8 @@
 
 enum { INTERVAL_MS = 100 };
 
-void bzd_progress_init(struct bzd_progress *progress, const blitzdb_env *env, blitzdb_progress_fn fn,
-                       void *user) {
+__attribute__((noinline)) void bzd_progress_init(struct bzd_progress *progress, const blitzdb_env *env,
+                                                 blitzdb_progress_fn fn, void *user) {
     *progress = (struct bzd_progress){
         .env = env, .fn = fn, .user = user, .now = {.struct_size = sizeof(blitzdb_progress)}};
 }
@@ -20,8 +20,8 @@ static bool is_time(const struct bzd_progress *progress) {
     return now_ns - progress->told_ns >= (uint64_t)INTERVAL_MS * 1000000;
 }
 
-blitzdb_status bzd_progress_begin(struct bzd_progress *progress, enum blitzdb_phase phase,
-                                  uint64_t bytes_total) {
+__attribute__((noinline)) blitzdb_status bzd_progress_begin(struct bzd_progress *progress,
+                                                            enum blitzdb_phase phase, uint64_t bytes_total) {
     progress->now.phase = phase;
     progress->now.bytes_done = 0;
     progress->now.bytes_total = bytes_total;

@@ -65,8 +65,8 @@ static blitzdb_status make(struct target target, const struct bzd_record *record
 }
 
 /** Gives the open read views an estimate of how many bytes a record's edits removed from a collection. */
-static void tell_views(struct target target, const struct bzd_record *record, uint64_t bytes_before,
-                       const struct bzd_value *after) {
+static __attribute__((noinline)) void tell_views(struct target target, const struct bzd_record *record,
+                                                 uint64_t bytes_before, const struct bzd_value *after) {
     enum { COPIED_PER_RECORD_BYTE = 256 }; /* An edit of a few bytes may copy a page of a few KiB. */
     const uint64_t bytes_after = bzd_value_bytes(after);
     const uint64_t removed = bytes_before > bytes_after ? bytes_before - bytes_after : 0;

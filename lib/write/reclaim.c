@@ -36,7 +36,7 @@ static uint64_t load(const _Atomic uint64_t *number) {
     return atomic_load_explicit(number, memory_order_relaxed);
 }
 
-static uint64_t tolerance_of(uint64_t bytes) {
+static __attribute__((noinline)) uint64_t tolerance_of(uint64_t bytes) {
     return larger(bytes / TOLERANCE_SHARE, TOLERANCE_MIN);
 }
 
