@@ -230,14 +230,21 @@ static bool lrem_is_long(const struct bzs_call *call) {
 }
 
 static bool lpos_is_long(const struct bzs_call *call) {
-    int64_t passed_max = 0;
+    int64_t rank = 1, count = 1, passed_max = 0;
 
-    for (size_t i = 3; i + 1 < call->argc; i += 2)
-        if (bzs_arg_is(call->argv[i], "maxlen") && !bzs_parse_integer(call->argv[i + 1], &passed_max))
+    for (size_t i = 3; i + 1 < call->argc; i += 2) {
+        const struct bzs_slice name = call->argv[i];
+        int64_t *option = bzs_arg_is(name, "rank") ? &rank : bzs_arg_is(name, "count") ? &count : &passed_max;
+        if (!bzs_parse_integer(call->argv[i + 1], option))
             return false;
+    }
     if (passed_max > 0 && passed_max < BZS_LONG_ELEMENTS)
         return false;
-    return searches_far(call, call->argv[2], call->argc == 3);
+    int64_t last_rank;
+    if (call->argc % 2 == 0 || count <= 0 ||
+        __builtin_add_overflow(rank, rank < 0 ? 1 - count : count - 1, &last_rank))
+        last_rank = 0;
+    return searches_far(call, call->argv[2], last_rank);
 }
 
 const struct bzs_command bzs_commands_list[] = {

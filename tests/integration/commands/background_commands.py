@@ -443,6 +443,19 @@ def small_limits_on_large_keys(stage):
     same([client.read() for client in waiting], [None, LONG[:1], LONG, 1, [None] * 4000])
 
 
+def near_list_matches(stage):
+    """LPOS needs no pool thread if the last match that it returns is near the end at which it starts."""
+    stage.own.ask("RPUSH", "list", "x", "x", *LONG, "x")
+    last = len(LONG) + 2
+    with stage.pool_held():
+        waiting = [send(stage.client(), "LPOS list x " + options)
+                   for options in ("COUNT 0", "RANK 2 COUNT 2", "RANK -1 COUNT 2", "RANK 2 COUNT %d" % (2**63 - 1))]
+        for options, wanted in ("RANK 2", 1), ("RANK -1", last), ("COUNT 2", [0, 1]), ("MAXLEN 0", 0):
+            same(stage.run("LPOS list x " + options), wanted)
+        expect(all(is_silent(client) for client in waiting), "long searches wait for the pool")
+    same([client.read() for client in waiting], [[0, 1, last], [1, last], [last, 1], [1, last]])
+
+
 def limited_intersections(stage):
     """Counting up to a limit needs no pool thread if common members are frequent."""
     for key in ("set", "twin"):
@@ -526,6 +539,7 @@ IN_ONE_THREAD = [
     gone_while_queued,
     little_work_on_large_keys,
     small_limits_on_large_keys,
+    near_list_matches,
     limited_intersections,
     limited_geo_searches,
     queued_at_shutdown,
