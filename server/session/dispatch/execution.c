@@ -107,13 +107,23 @@ void bzs_execution_log(struct bzs_execution *execution, int level, struct bzs_sl
 static void serve(struct bzs_server *server, const struct bzs_action *action) {
     static const struct bzs_command one_write = {.flags = BZS_WRITE, .keys = {{BZS_RW, .first = 1}}};
     const struct bzs_slice argv[] = {{NULL, 0}, action->parts[0]};
-    bzs_wake_after_command(server, &one_write, argv, 2);
+    if (!bzs_job_pool_is_stopping(&server->jobs, BZS_JOB_SCRIPT))
+        bzs_wake_after_command(server, &one_write, argv, 2);
 }
 
 /**
- * Notes the written keys for blocked clients. This happens only if a client is blocked, and only in a run on
- * a worker, whose time limit bounds the number of keys. Otherwise all blocked clients are checked after the
- * commit.
+ * Returns true if the run may note more keys. A worker's time limit bounds their number. An offloaded run has
+ * no such limit, so the size of its deferred actions is bounded instead.
+ */
+static bool may_note_keys(const struct bzs_execution *execution) {
+    enum { NOTED_BYTES_MAX = 64 * 1024 };
+    return execution->may_offload ||
+           (execution->offloaded != NULL && execution->run.actions.size_bytes < NOTED_BYTES_MAX);
+}
+
+/**
+ * Notes the written keys if a client is blocked. If any key is not noted, all blocked clients are checked
+ * after the commit.
  */
 static void note_write(struct bzs_execution *execution, const struct bzs_command *command,
                        const struct bzs_scope *scope) {
@@ -125,10 +135,12 @@ static void note_write(struct bzs_execution *execution, const struct bzs_command
         return;
     /* A command such as COPY locks all keys, but it names those that it writes. */
     const bool names_written_keys = !scope->whole || (command->traits & BZS_MORE_KEYS) != 0;
-    run->wrote_unnoted |= !names_written_keys || !execution->may_offload ||
-                          !bzs_blocked_clients_exist(&server->blocked_clients);
+    run->wrote_unnoted |= !names_written_keys || !bzs_blocked_clients_exist(&server->blocked_clients);
     for (size_t i = 0; i < scope->count && !run->wrote_unnoted; i++) {
         struct bzs_slice key = {scope->keys[i].data, scope->keys[i].size};
+        run->wrote_unnoted = !may_note_keys(execution);
+        if (run->wrote_unnoted)
+            return;
         bzs_defer(server, &(struct bzs_action){serve, .parts = &key, .part_count = 1, .after_unlock = true});
     }
 }

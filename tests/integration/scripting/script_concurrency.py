@@ -150,6 +150,16 @@ def tracked_and_served(stage):
         same(messages(stage, listener), [[b"k"]])
 
 
+def served_in_order_of_writes(stage):
+    """An offloaded script also wakes clients key by key. Keys that are too many to note still wake their clients."""
+    for first in "", "dawdle() ":
+        waiters = [stage.blocked("BLMOVE %s done LEFT RIGHT 0" % key) for key in "abc"]
+        stage.own.ask(*script(first + """c('rpush', 'b', 'b') c('rpush', 'a', 'a')
+            for i = 1, 2000 do c('incr', 'n') end c('rpush', 'c', 'c')"""))
+        same([waiter.read() for waiter in waiters], [b"a", b"b", b"c"])
+        same(stage.run("LPOP done 3"), [b"b", b"a", b"c"])
+
+
 def in_transactions(stage):
     for other in ["PING"], ["UNWATCH"]:  # The second command cannot be repeated.
         for first in "", "dawdle() ":
@@ -352,7 +362,7 @@ def one_clock(stage):
 
 
 EVERYWHERE = [effects_once, unseen_until_its_end, tracked_and_served, in_transactions, watched_to_the_end, killed,
-              claims, paused, gone_meanwhile, crossing, hot_key, crash, publishes_what_is_current]
+              claims, paused, gone_meanwhile, crossing, hot_key, crash, publishes_what_is_current, served_in_order_of_writes]
 IN_ONE_THREAD = [refusals, own_session, memory_limit, bounded, cannot_pause, answered_after_sync, shutdown,
                  shutdown_after_flush, snapshot_at_shutdown_after_flush, ends_while_fields_expire, one_clock]
 
