@@ -68,11 +68,12 @@ bool bzd_index_is_live(const struct bzd_index *index, const uint8_t *entry, int6
     return borrow_value(index, entry, &value) > now_ms && !bzd_value_is_spent(&value, now_ms);
 }
 
-bool bzd_pair_change_adds_long_word(const struct bzd_pair_change *change) {
+bool bzd_pair_change_may_mix_code(const struct bzd_pair_change *change) {
     const struct bzd_index *index = change->index;
     return change->source != NULL && change->tree < index->field_count &&
            index->fields[change->tree].is.kind == BLITZDB_FIELD_WORD &&
-           !bzd_code_is_whole_word(change->path.pair.code);
+           !bzd_code_is_whole_word(change->path.pair.code) &&
+           (index->mixed[change->tree] & bzd_code_bit(change->path.pair.code)) == 0;
 }
 
 /**
@@ -121,7 +122,7 @@ static bool prefetch_level(struct bzd_indexes *all) {
          change++) {
         const struct bzd_pair *beside = change->path.node != NULL ? bzd_pairs_prefetch(&change->path) : NULL;
         if (beside != NULL && beside->code == change->path.pair.code &&
-            bzd_pair_change_adds_long_word(change)) {
+            bzd_pair_change_may_mix_code(change)) {
             bzd_prefetch(beside->entry);
             bzd_prefetch(beside->entry + 63);
         }
@@ -137,7 +138,7 @@ void bzd_index_apply_pending(struct bzd_indexes *all) {
     const unsigned count = all->pending.count;
     for (unsigned i = 0; i < count; i++) {
         same_code[i] =
-            bzd_pair_change_adds_long_word(&all->pending.at[i]) ? find_same_code(&all->pending.at[i]) : NULL;
+            bzd_pair_change_may_mix_code(&all->pending.at[i]) ? find_same_code(&all->pending.at[i]) : NULL;
         make_change(&all->pending.at[i]);
     }
     for (unsigned i = 0; i < count; i++)
@@ -148,7 +149,7 @@ void bzd_index_apply_pending(struct bzd_indexes *all) {
 
 void bzd_index_add(struct bzd_index *index, unsigned tree, struct bzd_pair pair) {
     const struct bzd_pair_change change = {index, {.pair = pair}, pair.entry, tree};
-    if (bzd_pair_change_adds_long_word(&change))
+    if (bzd_pair_change_may_mix_code(&change))
         compare_words(&change, find_same_code(&change));
     make_change(&change);
 }
@@ -225,12 +226,16 @@ void bzd_index_fail(struct bzd_index *index) {
     bzd_index_clear(index, false);
 }
 
+enum { REMOVED_CODES_MAX = 32 };
+
 /** The arguments of change_field() for each value of a field in a JSON document. */
 struct value_change {
     struct bzd_index *index;
     struct bzd_pair_changes *changes;
     unsigned field;
     const uint8_t *address, *source;
+    size_t removed_count; /**< If it exceeds REMOVED_CODES_MAX, the list of codes is incomplete. */
+    uint64_t *removed_codes;
 };
 
 static bool change_value(void *user, struct bzd_slice bytes) {
@@ -239,24 +244,55 @@ static bool change_value(void *user, struct bzd_slice bytes) {
     return !change->changes->is_incomplete;
 }
 
+/** Removes the pairs of a value, and lists their codes. */
+static bool remove_value(void *user, struct bzd_slice bytes) {
+    struct value_change *change = user;
+    struct bzd_codes codes = {.bytes = bytes};
+    for (; bzd_field_next(&change->index->fields[change->field], &codes); change->removed_count++) {
+        change->removed_codes[change->removed_count % REMOVED_CODES_MAX] = codes.code;
+        change_pair(change->index, change->changes, change->field,
+                    (struct bzd_pair){codes.code, change->address}, NULL);
+    }
+    return !change->changes->is_incomplete;
+}
+
+/** Adds a value again if it has one of the removed codes. It ends the walk once all codes are restored. */
+static bool restore_value(void *user, struct bzd_slice bytes) {
+    struct value_change *change = user;
+    const size_t count = change->removed_count;
+    struct bzd_codes codes = {.bytes = bytes};
+    while (bzd_field_next(&change->index->fields[change->field], &codes))
+        for (size_t i = change->removed_count; i-- > 0;)
+            if (change->removed_codes[i] == codes.code)
+                change->removed_codes[i] = change->removed_codes[--change->removed_count];
+    return (change->removed_count == count || change_value(change, bytes)) && change->removed_count > 0;
+}
+
 /**
- * Updates the pairs of a JSON field. If values were only added, the existing pairs stay. If any value was
- * removed, all remaining values are added again, because one of them may share its pair with a removed value.
+ * Updates the pairs of a JSON field. An unchanged value may share its pair with a removed value, so the
+ * unchanged values are then searched for the removed codes. If there are too many of those, all values are
+ * added again.
  */
 static void update_json_field(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned number,
                               const uint8_t *before, const uint8_t *after, const uint8_t *address) {
-    const struct bzd_field *field = &index->fields[number];
+    struct bzd_json_field *field = index->fields[number].json;
     struct bzd_json_difference difference = {.removes = before != NULL, .adds = after != NULL};
+    uint64_t removed_codes[REMOVED_CODES_MAX];
+    struct value_change change = {index, changes, number, before, .removed_codes = removed_codes};
     blitzdb_status status = BLITZDB_OK;
     if (before == address)
-        difference = bzd_json_field_compare(field->json, before, after);
+        difference = bzd_json_field_compare(field, before, after);
     if (difference.removes)
-        status = bzd_json_field_each_value(field->json, before, &difference, change_value,
-                                           &(struct value_change){index, changes, number, before, NULL});
-    if (status != BLITZDB_NO_MEMORY && after != NULL && (difference.removes || difference.adds)) {
-        status = bzd_json_field_each_value(field->json, after, difference.removes ? NULL : &difference,
-                                           change_value,
-                                           &(struct value_change){index, changes, number, address, after});
+        status = bzd_json_field_each_value(field, before, &difference, remove_value, &change);
+    if (change.removed_count > REMOVED_CODES_MAX)
+        difference = (struct bzd_json_difference){.adds = after != NULL};
+    const bool has_unchanged = difference.common + difference.ends.head + difference.ends.tail > 0;
+    change.address = address;
+    change.source = after;
+    if (status != BLITZDB_NO_MEMORY && has_unchanged && change.removed_count > 0)
+        status = bzd_json_field_each_value(field, after, NULL, restore_value, &change);
+    if (status != BLITZDB_NO_MEMORY && difference.adds) {
+        status = bzd_json_field_each_value(field, after, &difference, change_value, &change);
         if (status == BLITZDB_TOO_LARGE)
             count_failure(index, changes, number);
     }

@@ -104,10 +104,10 @@ struct bzd_pair_changes {
 };
 
 /**
- * Returns true if a change adds a word that is too long to be identified by its code. Such a word has to be
- * compared with any other word that has the same code.
+ * Returns true if a change adds a word that is too long to be identified by its code, and that code is not
+ * mixed yet. Such a word has to be compared with any other word that has the same code.
  */
-bool bzd_pair_change_adds_long_word(const struct bzd_pair_change *change);
+bool bzd_pair_change_may_mix_code(const struct bzd_pair_change *change);
 /** Returns true if the word that a change adds equals the word that has the same code in `entry`. */
 bool bzd_pair_change_has_word_of(const struct bzd_pair_change *change, const uint8_t *entry);
 

@@ -57,8 +57,7 @@ static bool latch_leaf(struct bzd_parallel_write *write, const struct bzd_pair_c
  */
 static bool keeps_code_unmixed(struct bzd_parallel_write *write, const struct bzd_pair_change *change) {
     const uint8_t *other;
-    if (!bzd_pair_change_adds_long_word(change) ||
-        (change->index->mixed[change->tree] & bzd_code_bit(change->path.pair.code)) != 0)
+    if (!bzd_pair_change_may_mix_code(change))
         return true;
     if (!bzd_pairs_find_code_in_leaf(&change->path, &other))
         return false;

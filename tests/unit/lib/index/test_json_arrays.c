@@ -148,6 +148,31 @@ Test(json_arrays, a_change_beside_the_indexed_members_reads_only_its_element) {
     cr_assert_lt(read_count, FEW_READS);
 }
 
+/* The last number also occurs among the first 200. */
+Test(json_arrays, a_removal_reads_only_up_to_an_equal_value) {
+    const int number = model[COUNT - 1];
+    declare(2);
+    read_count = 0;
+
+    erase(COUNT - 1);
+
+    cr_assert_lt(read_count, COUNT / 2);
+    cr_assert_str_eq(keys_where(between("element", number, number)), "a");
+}
+
+/* The index lists up to 32 removed values. Some of the removed numbers also occur elsewhere. */
+Test(json_arrays, the_index_follows_the_removal_of_many_elements) {
+    declare(LENGTH(fields));
+    for (int count = 31; count <= 37; count++) {
+        char path[32];
+        model_count -= count;
+        (void)sprintf(path, "$.*[%d:]", model_count);
+        update(BLITZDB_JSON_DELETE, path, 0, NULL);
+        for (int i = 0; i < count; i++)
+            check_number(model[model_count + i]);
+    }
+}
+
 static void copy_info(void *user, const blitzdb_index_info *info) {
     *(blitzdb_index_info *)user = *info;
 }
