@@ -31,6 +31,12 @@ struct window {
     bool is_pending[WINDOW_MAX];
 };
 
+static bool seek_pending(const struct bzd_tree *rows, uint64_t group, blitzdb_stream_id id,
+                         struct bzd_place *place_out) {
+    const struct bzd_row_name name = bzd_name_of_pending(group, id);
+    return bzd_row_seek(rows, &name, place_out);
+}
+
 /**
  * Looks up the ids of a window among the pending entries of one group. With DROP_PENDING it removes these
  * pending entries, and otherwise it sets `is_pending` in the window. Pending rows are ordered by group and
@@ -39,27 +45,31 @@ struct window {
  */
 static uint64_t release_in_group(struct bzd_stream_update *update, struct window *window, uint64_t group) {
     const bool drops = bzd_stream_update_has(update, BLITZDB_STREAM_DROP_PENDING);
-    const struct bzd_row_name first = bzd_name_of_pending(group, window->ids[0]);
+    /* A removal would invalidate a cursor in `now`, so DROP_PENDING iterates over the copy in `before`. */
+    const struct bzd_tree *rows = drops ? update->before.trees : update->now->trees;
     struct bzd_place place;
     blitzdb_stream_id id;
     uint64_t owner;
-    size_t at = 0;
-    /* A removal would invalidate a cursor in `now`, so DROP_PENDING iterates over the copy in `before`. */
-    for (bool has_row = bzd_row_seek(drops ? update->before.trees : update->now->trees, &first, &place);
-         has_row && bzd_row_split_pending(bzd_place_item(&place), &owner, &id);
-         has_row = bzd_place_step(&place, false)) {
+    /* Pending ids whose entries were deleted are skipped. After this many, a search is faster than stepping.
+     */
+    enum { SKIPPED_MAX = 16 };
+    for (size_t at = 0, skipped = SKIPPED_MAX;;) {
+        const bool has_row = skipped == SKIPPED_MAX ? seek_pending(rows, group, window->ids[at], &place)
+                                                    : bzd_place_step(&place, false);
+        if (!has_row || !bzd_row_split_pending(bzd_place_item(&place), &owner, &id))
+            return 0;
         if (owner != group) /* A lower number means that a number from a damaged file has overflowed. */
             return owner > group ? owner : 0;
         while (bzd_id_is_less(window->ids[at], id))
             if (++at == window->count)
                 return group + 1;
-        if (bzd_id_is_less(id, window->ids[at]))
-            continue; /* This pending id is not in the window, because its entry was deleted earlier. */
+        skipped = bzd_id_is_less(id, window->ids[at]) ? skipped % SKIPPED_MAX + 1 : 0;
+        if (skipped > 0)
+            continue;
         window->is_pending[at] = !drops;
         if (drops)
             (void)bzd_stream_update_remove(update, bzd_name_of_pending(group, id));
     }
-    return 0;
 }
 
 /**

@@ -359,6 +359,24 @@ Test(stream, a_trim_around_pending_entries_logs_only_its_ranges) {
     cr_assert(after.log_bytes > before.log_bytes && after.log_bytes < before.log_bytes + 200);
 }
 
+/* Runs of 0 to 39 deleted entries, which are still pending, lie between the remaining entries. */
+Test(stream, a_trim_keeps_pending_entries_between_deleted_ones) {
+    enum { RUNS = 40, ENTRIES = RUNS * (RUNS + 1) / 2 };
+    make_queue(ENTRIES);
+    OK(blitzdb_stream_deliver(KEY, &ann, WITH(delivery, .limit = ENTRIES), read_entry, NULL, NULL));
+    for (unsigned run = 0, id = 1; run < RUNS; run++, id++) {
+        for (unsigned i = 0; i < run; i++)
+            OK(blitzdb_stream_remove(KEY, 1, &(blitzdb_stream_id){id++, 0}, 0, NULL, NULL));
+        if (run % 5 == 0)
+            OK(blitzdb_stream_acknowledge(KEY, T("g"), 1, &(blitzdb_stream_id){id, 0}, 0, NULL, NULL));
+    }
+
+    OK(blitzdb_stream_trim(KEY, WITH(options, .flags = BLITZDB_STREAM_MAX_LENGTH | BLITZDB_STREAM_ONLY_ACKED),
+                           &did));
+
+    cr_assert_eq(did.removed, RUNS / 5);
+}
+
 /* Polls that find nothing are logged only every 100 ms. A poll that finds an entry is timed exactly. */
 Test(stream, empty_polls_are_rarely_logged) {
     blitzdb_stats_info before = BLITZDB_STATS_INFO_INIT, after = before;
