@@ -38,6 +38,10 @@ static void unlink_watch(struct bzd_watchers *watchers, struct bzd_watch *watch)
     watchers->count--;
 }
 
+static uint64_t keyspace_bit(unsigned selected) {
+    return UINT64_C(1) << selected % 64;
+}
+
 static void put(struct bzd_watchers *watchers, struct bzd_watch *watch) {
     struct bzd_watch **bucket = bucket_of(watchers, watch->hash ^ is_spent(watch));
     watch->next = *bucket;
@@ -46,6 +50,7 @@ static void put(struct bzd_watchers *watchers, struct bzd_watch *watch) {
         watch->next->link = &watch->next;
     *bucket = watch;
     watchers->count++;
+    watchers->keyspaces |= keyspace_bit(watch->selected);
 }
 
 /** An empty table, with the watches of another one (NULL: none) moved into it. */
@@ -113,6 +118,8 @@ void bzd_watchers_note_flush(struct bzd_watchers *watchers) {
 }
 
 void bzd_watchers_note_exchange(struct bzd_watchers *watchers, unsigned first, unsigned second) {
+    if ((watchers->keyspaces & (keyspace_bit(first) | keyspace_bit(second))) == 0)
+        return;
     for (uint32_t i = 0; i < watchers->bucket_count; i++)
         for (struct bzd_watch *watch = watchers->buckets[i]; watch != NULL; watch = watch->next)
             if (watch->selected == first || watch->selected == second)

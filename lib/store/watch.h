@@ -44,6 +44,7 @@ struct bzd_watch {
 struct bzd_watchers {
     uint32_t count;
     uint32_t bucket_count; /**< a power of two */
+    uint64_t keyspaces; /**< Bit `selected % 64` is set for each watch, and may stay set after its removal. */
     struct bzd_watch *buckets[];
 };
 
