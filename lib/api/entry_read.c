@@ -1,5 +1,6 @@
 #include "api/entry_read.h"
 
+#include "types/compressed.h"
 #include "types/plain.h"
 
 blitzdb_status bzd_show_compressed(struct bzd_shard *shard, size_t index, struct bzd_entry entry,
@@ -20,6 +21,9 @@ blitzdb_status bzd_copy_entry(struct bzd_shard *shard, struct bzd_entry *entry, 
     struct bzd_plain plain;
     if (entry->collection != 0)
         return BLITZDB_WRONG_TYPE;
+    if (entry->dictionary != 0 && buffer_size == 0) /* Only the size is returned. */
+        return bzd_copy_value(bzd_slice_of(NULL, bzd_compressed_plain_size(entry)), buffer, buffer_size,
+                              value_size_out);
     if (entry->dictionary != 0)
         bzd_shard_vote(shard, entry);
     blitzdb_status status = bzd_plain_init(&plain, shard->home, entry);

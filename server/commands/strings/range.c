@@ -37,15 +37,18 @@ static void run_append(struct bzs_call *call) {
     }
 }
 
-/** View callback of STRLEN. */
-static void reply_size(void *user, const blitzdb_view_entry *entry) {
-    struct bzs_call *call = user;
-
-    bzs_reply_integer(call->reply, (int64_t)entry->value_size);
-}
-
+/** Asks only for the size, because a view would decompress the value. */
 static void run_strlen(struct bzs_call *call) {
-    bzs_data_view_string(call, reply_size, call);
+    const struct bzs_slice key = call->argv[1];
+    size_t size = 0;
+    const blitzdb_status status = blitzdb_get(call->db, key.data, key.size, NULL, 0, &size);
+    const bool is_string = status == BLITZDB_OK || status == BLITZDB_BUFFER_TOO_SMALL;
+    const bool is_absent = status == BLITZDB_NOT_FOUND;
+
+    if (is_string || is_absent || status == BLITZDB_WRONG_TYPE)
+        bzs_data_looked_up(call, key, !is_absent);
+    if (is_string || is_absent || bzs_data_succeeded(call, status))
+        bzs_reply_integer(call->reply, (int64_t)size);
 }
 
 /** What GETRANGE asks for; negative positions count from the end. */

@@ -99,6 +99,17 @@ Test(compressed_writes, deleting_many_keys_decompresses_nothing) {
     cr_assert_eq(count_keys(db), KEYS - 2);
 }
 
+Test(compressed_writes, asking_for_the_size_of_a_value_decompresses_nothing) {
+    size_t size = 0;
+    set_records(0, KEYS);
+    cr_assert_eq(settle().values, KEYS);
+    decompressions = 0;
+
+    cr_assert_eq(blitzdb_get(db, "key:1", 5, NULL, 0, &size), BLITZDB_BUFFER_TOO_SMALL);
+
+    cr_assert(size == strlen(record_of(1)) && decompressions == 0);
+}
+
 static void expect_record(void *number, const blitzdb_view_entry *entry) {
     const char *record = record_of((*(unsigned *)number)++);
     cr_assert_eq(entry->value_size, strlen(record));
