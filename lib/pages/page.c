@@ -6,7 +6,7 @@
 
 #include "base/prefetch.h"
 
-enum { HEAD_SIZE = offsetof(struct bzd_page, bytes) };
+enum { HEAD_SIZE = offsetof(struct bzd_page, bytes), FEW_ITEMS = 24 };
 
 /** Adds up eight bytes in pairs, and returns four sums of 16 bits. */
 static inline uint64_t in_pairs(uint64_t word) {
@@ -36,6 +36,25 @@ static inline size_t sum_of(const uint8_t *sizes, size_t count) {
     return (size_t)(sums * UINT64_C(0x0001000100010001) >> 48);
 }
 
+/**
+ * Works like sum_of() for fewer than 128 bytes, but may read ::BZD_PAGE_ITEMS bytes. It masks out the
+ * surplus, because the end of a loop over `count` bytes would usually be mispredicted.
+ */
+static inline size_t masked_sum_of(const uint8_t *sizes, unsigned count) {
+#if defined(__SSE2__)
+    __m128i halves = _mm_setzero_si128(), left = _mm_set1_epi8((char)count);
+    const __m128i lanes = _mm_setr_epi8(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15);
+    for (size_t i = 0; i < BZD_PAGE_ITEMS; i += 16, left = _mm_sub_epi8(left, _mm_set1_epi8(16))) {
+        const __m128i wanted =
+            _mm_and_si128(_mm_cmpgt_epi8(left, lanes), _mm_loadu_si128((const void *)(sizes + i)));
+        halves = _mm_add_epi64(halves, _mm_sad_epu8(wanted, _mm_setzero_si128()));
+    }
+    return (size_t)_mm_cvtsi128_si32(halves) + (size_t)_mm_extract_epi16(halves, 4);
+#else
+    return sum_of(sizes, count);
+#endif
+}
+
 /** Returns the sum of bzd_body_size() over `count` size bytes of a page. */
 static __attribute__((noinline)) size_t sum_of_bodies(const uint8_t *sizes, unsigned count) {
     uint64_t sums = 0;
@@ -53,9 +72,11 @@ const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index) {
     const uint8_t *body = bzd_page_bodies(page), *end = page->bytes + page->head.size;
     if (index + 1 >= page->head.count) /* This is a shortcut for the tail of a queue. */
         return index == page->head.count ? end : end - bzd_body_size(sizes[index]);
-    if ((page->head.flags & BZD_HAS_BLOBS) == 0)
-        return body + sum_of(sizes, index);
-    return body + sum_of_bodies(sizes, index);
+    if ((page->head.flags & BZD_HAS_BLOBS) != 0)
+        return body + sum_of_bodies(sizes, index);
+    /* A loop is faster in a small page, and at the head of a queue. */
+    const bool is_far = index > 1 && page->head.count > FEW_ITEMS && end - sizes >= BZD_PAGE_ITEMS;
+    return body + (is_far ? masked_sum_of(sizes, index) : sum_of(sizes, index));
 }
 
 void bzd_page_prefetch(const struct bzd_page *page) {
