@@ -1,6 +1,7 @@
 #include "blocking/wake.h"
 
 #include <assert.h>
+#include <string.h>
 
 #include "blocking/queues/ready_streams.h"
 #include "catalog/key_search.h"
@@ -266,19 +267,27 @@ bool bzs_wake_to_retry(struct bzs_session *session) {
     return true;
 }
 
+/** Marks as ready the queues that have blocked consumers but no longer a stream. */
+static void signal_deleted_streams(struct bzs_blocked_clients *clients) {
+    if (clients->consumer_queue_count == 0)
+        return;
+    for (struct bzs_link *link = clients->all.next; link != &clients->all; link = link->next) {
+        struct bzs_key_queue *queue = BZS_LINK_OWNER(link, struct bzs_key_queue, all);
+        if (queue->consumers == 0)
+            continue;
+        blitzdb *db = background_at(queue->entries.next)->db;
+        uint32_t type;
+        if (blitzdb_type_of(db, queue->key, queue->size, &type) == BLITZDB_OK && type != BLITZDB_TYPE_STREAM)
+            bzs_blocked_clients_mark_ready(clients, queue);
+    }
+}
+
 void bzs_wake_if_streams_are_gone(struct bzs_server *server, int64_t period) {
     struct bzs_blocked_clients *clients = &server->blocked_clients;
     if (clients->consumer_queue_count == 0 || atomic_exchange(&clients->checked_period, period) == period)
         return;
     pthread_mutex_lock(&clients->mutex);
-    for (struct bzs_link *link = clients->all.next; link != &clients->all; link = link->next) {
-        struct bzs_key_queue *queue = BZS_LINK_OWNER(link, struct bzs_key_queue, all);
-        blitzdb *db;
-        uint32_t type;
-        if (queue->consumers > 0 && blitzdb_keyspace(server->db, queue->keyspace, &db) == BLITZDB_OK &&
-            blitzdb_type_of(db, queue->key, queue->size, &type) == BLITZDB_OK && type != BLITZDB_TYPE_STREAM)
-            bzs_blocked_clients_mark_ready(clients, queue);
-    }
+    signal_deleted_streams(clients);
     serve_ready(clients, NULL);
     pthread_mutex_unlock(&clients->mutex);
 }
@@ -293,11 +302,25 @@ void bzs_wake_after_host_writes(struct bzs_server *server) {
     pthread_mutex_unlock(&clients->mutex);
 }
 
+/** Returns true for FLUSHDB and FLUSHALL. The command that represents a script's writes has no name. */
+static bool is_flush(const struct bzs_command *command) {
+    return command->name != NULL &&
+           (strcmp(command->name, "flushdb") == 0 || strcmp(command->name, "flushall") == 0);
+}
+
+/** Marks as ready the queues that a write without key arguments may have affected. */
+static void signal_keyless(struct bzs_blocked_clients *clients, const struct bzs_command *command) {
+    if (is_flush(command))
+        signal_deleted_streams(clients);
+    else if (command->family != BZS_FAMILY_SCRIPTING && command->family != BZS_FAMILY_SEARCH)
+        bzs_blocked_clients_signal_all(clients);
+}
+
 void bzs_wake_for_keys(struct bzs_blocked_clients *clients, const struct bzs_command *command,
                        const struct bzs_slice *argv, size_t argc) {
-    if (!bzs_keys_are_declared(command)) { /* The command works on whole keyspaces. */
+    if (!bzs_keys_are_declared(command)) {
         pthread_mutex_lock(&clients->mutex);
-        bzs_blocked_clients_signal_all(clients);
+        signal_keyless(clients, command);
     } else if (!signal_keys(clients, command, argv, argc, false)) {
         return;
     }

@@ -120,6 +120,14 @@ Test(many_blocked, examines_nobody_without_new_entries) {
     cr_assert_eq(checks, 0);
 }
 
+Test(many_blocked, examines_nobody_after_unrelated_keyless_writes) {
+    ask(writer, "FT.ALIASDEL a\r\nSELECT 1\r\nFLUSHDB\r\n");
+    cr_assert_eq(checks, 0);
+
+    ask(writer, "SELECT 0\r\nFLUSHDB\r\n");
+    cr_assert_eq(loop->worker.blocked_count, 0);
+}
+
 #if BZS_HAS_LUA
 /* A script examines the same clients as its commands would. */
 Test(many_blocked, a_script_examines_only_the_clients_that_it_may_serve) {
