@@ -76,7 +76,7 @@ struct bzs_cluster {
      * changes faster than its changes can be sent.
      */
     _Atomic bool is_slot_paused[BZS_SLOTS];
-    _Atomic bool saw_keyless_write;    /**< A flush was admitted, or functions were stored. */
+    _Atomic bool saw_keyless_write;    /**< Keys were flushed, or functions were stored. */
     _Atomic bool evicted_imported_key; /**< An imported key was evicted. */
     _Atomic bool awaits_commit, is_stopping;
     _Atomic uint64_t migrated_keys;

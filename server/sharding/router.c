@@ -87,8 +87,8 @@ static void mark_dirty(struct bzs_cluster *cluster, const struct bzs_router_call
 }
 
 /**
- * Routes a flush or a change of the functions. No list of keys describes its effect, so it makes a running
- * migration start again. A FUNCTION command does so only if it calls bzs_router_functions_changed(). A
+ * Routes a write without key arguments. No list of keys describes its effect, so it makes a running migration
+ * start again. FUNCTION, FLUSHDB, FLUSHALL and SWAPDB do so only when their handlers report a change. A
  * search command never does so in a cluster, where the variants that delete keys are refused.
  */
 static enum bzs_router_verdict route_keyless_write(struct bzs_cluster *cluster,
@@ -96,7 +96,9 @@ static enum bzs_router_verdict route_keyless_write(struct bzs_cluster *cluster,
     if (cluster->fence >= BZS_FENCE_PAUSE_KEYLESS || cluster->import_state != BZS_SLOT_OWN)
         return wait_unless(cluster->import_state == BZS_SLOT_IN_DOUBT, call);
     bool changes_only_indexes = call->command->family == BZS_FAMILY_SEARCH && cluster->is_sharded;
-    if (call->command->family != BZS_FAMILY_SCRIPTING && !changes_only_indexes)
+    bool reports_changes =
+        call->command->family == BZS_FAMILY_SCRIPTING || (call->command->categories & BZS_AT_KEYSPACE) != 0;
+    if (!reports_changes && !changes_only_indexes)
         cluster->saw_keyless_write = true;
     return BZS_ROUTER_ADMITTED;
 }
@@ -189,6 +191,11 @@ bool bzs_router_is_foreign_key(const struct bzs_cluster *cluster, struct bzs_sli
 }
 
 void bzs_router_functions_changed(struct bzs_cluster *cluster) {
+    if (cluster != NULL)
+        cluster->saw_keyless_write = true;
+}
+
+void bzs_router_keyspace_replaced(struct bzs_cluster *cluster) {
     if (cluster != NULL)
         cluster->saw_keyless_write = true;
 }

@@ -71,6 +71,8 @@ bool bzs_router_is_sharded(const struct bzs_cluster *cluster);
 bool bzs_router_is_foreign_key(const struct bzs_cluster *cluster, struct bzs_slice key);
 /** Reports that a command has stored function libraries, which makes a running migration start again. */
 void bzs_router_functions_changed(struct bzs_cluster *cluster);
+/** Reports a flush or a swap of keyspaces, which makes a running migration start again. */
+void bzs_router_keyspace_replaced(struct bzs_cluster *cluster);
 /** Reports an eviction, which a running migration has to take into account. */
 void bzs_router_key_evicted(struct bzs_cluster *cluster, struct bzs_slice key);
 

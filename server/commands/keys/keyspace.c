@@ -9,6 +9,7 @@
 #include "session/changes.h"
 #include "session/dispatch/scope.h"
 #include "session/shared/server.h"
+#include "sharding/router.h"
 
 #include <limits.h>
 
@@ -57,9 +58,10 @@ static bool is_async(const struct bzs_call *call) {
     return call->argc == 2 && bzs_arg_is(call->argv[1], "async");
 }
 
-/** Records a flush or a swap, so that running imports can tell that their keys may be gone. */
+/** Records a flush or a swap, so that running imports and migrations can tell that their keys may be gone. */
 static blitzdb_status note_flush(const struct bzs_call *call) {
     atomic_fetch_add(&call->server->flushes, 1);
+    bzs_router_keyspace_replaced(call->server->cluster);
     return bzs_import_note_flush(call->db);
 }
 

@@ -362,14 +362,31 @@ def functions_during_moves(one, two):
             return
 
 
-def index_commands_during_moves(one, two):
-    """An application that keeps trying to create its index does not disturb a migration."""
+def keyless_writes_during_moves(one, two):
+    """Refused commands do not disturb a migration. Keys that are flushed during a migration do not come back."""
     client = one.client()
+
+    def send_refused(_):
+        refused(client.ask("FT.CREATE", "i", "SCHEMA", "f", "TAG"), "several groups")
+        refused(client.ask("SWAPDB", 0, 1), "not allowed")
+        refused(client.ask("FLUSHALL", "NOW"), "syntax")
+
     fill(one, 3000)
-    with Load(lambda _: refused(client.ask("FT.CREATE", "i", "SCHEMA", "f", "TAG"), "several groups")) as load:
+    with Load(send_refused) as load:
         for source, target in (one, two), (two, one):
             load.go_on()
             same(move(source, ALL, target), "")
+
+    was_in_time = False
+    while not was_in_time:
+        begin_move(one, ALL, two)
+        until(lambda: info(one, "move_keys") != "0" or info(one, "move_state") == "none", "keys are sent")
+        same(client.ask("FLUSHALL"), b"OK")
+        was_in_time = ranges(one) == [(*ALL, one.port)]
+        rest(one, two)
+        expect(not was_in_time or two.ask("DBSIZE") == 0, "the target has no flushed key")
+        same(move(two, ALL, one), "")
+        fill(one, 3000)
 
 
 def recover(member):
@@ -539,7 +556,7 @@ def main():
         under_load(*pair, options.rounds)
         if has_scripts(pair[0]):
             functions_during_moves(*pair)
-        index_commands_during_moves(*pair)
+        keyless_writes_during_moves(*pair)
         recovery(first, pair[1])
     with Group(*server, size=1) as first, Group(*server, size=1) as second:
         blocked_before_meeting(first.leader(), second.leader())
