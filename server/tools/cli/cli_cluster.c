@@ -24,9 +24,20 @@ struct task {
     uint64_t first, last;                 /**< the slots that are still to move */
 };
 
+/** Adds advice to the errors that result from naming a server by another name of its host. */
+static void explain_unknown_address(struct bzt_error *error) {
+    if (strstr(error->text, "no empty server answers") != NULL ||
+        strstr(error->text, "no member has this address") != NULL ||
+        strstr(error->text, "the other group does not answer") != NULL)
+        bzt_error_add(error, ". Write the address exactly as in that server's group-address; for example, "
+                             "localhost does not match 127.0.0.1");
+}
+
 static bool send_request(struct task *task, const char *const words[]) {
     struct bzt_reply *reply = bzt_visit_call(&task->visit, words);
     bool is_done = reply != NULL;
+    if (!is_done)
+        explain_unknown_address(&task->visit.error);
     bzt_reply_destroy(reply);
     return is_done;
 }

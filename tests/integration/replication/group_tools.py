@@ -101,6 +101,7 @@ def check_members(tools, group):
     tools.cluster(heir, "hand-over", heir.address, says=heir.address + " leads")
     new = group.newcomer()
     tools.cluster(old, "remove", new.address, status=1, says="no member has this address")
+    tools.cluster(old, "hand-over", "localhost:%d" % old.port, status=1, says="exactly as in")
     for _ in range(2):
         tools.cluster(old, "add", new.address, says="votes; members: 4")
         expect(heir.peers()[new.address]["role"] == "follower", "add waits until it votes")
