@@ -124,6 +124,8 @@ static void put_totals(const struct bzs_server *server, struct bzs_reply *text) 
                     (double)totals.hits);
     bzs_metrics_put(text, "redis_keyspace_misses_total", COUNTER, "Look-ups that found no key",
                     (double)totals.misses);
+    /* This counter is declared as untyped, because promtool rejects a counter without the suffix `_total`. */
+    bzs_metrics_put(text, "redis_total_error_replies", "untyped", "Error replies", (double)totals.errors);
 }
 
 static void put_backups(const struct bzs_backups *backups, struct bzs_reply *text) {
@@ -206,6 +208,7 @@ static void put_memory(struct bzs_server *server, const blitzdb_stats_info *stat
         {"redis_memory_used_dataset_bytes", "Headers, keys and values", memory.dataset},
         {"redis_memory_used_overhead_bytes", "Memory of the database beside that", memory.overhead},
         {"redis_memory_max_bytes", "Setting maxmemory", (uint64_t)server->config->memory_limit},
+        {"redis_config_maxmemory", "Setting maxmemory", (uint64_t)server->config->memory_limit},
         {"redis_allocator_allocated_bytes", "Memory of entries", memory.dataset},
         {"redis_allocator_active_bytes", "Memory held for entries", memory.active},
         {"redis_allocator_resident_bytes", "Memory of the process in RAM", memory.resident},

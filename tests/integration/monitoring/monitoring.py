@@ -92,7 +92,9 @@ def case_http(program):
         expect(numbers['redis_commands_failed_calls_total{cmd="incr"}'] == 1, "failed calls")
         expect(numbers['redis_commands_rejected_calls_total{cmd="get"}'] == 1, "refused calls")
         expect(numbers['redis_commands_duration_seconds_total{cmd="set"}'] > 0, "time of SET")
-        expect(numbers['redis_errors_total{err="ERR"}'] == 3, "errors")
+        expect(numbers['redis_errors_total{err="ERR"}'] == numbers["redis_total_error_replies"] == 3, "errors")
+        missing = [name for name in EXPECTED if name not in numbers]
+        expect(not missing, "/metrics lacks %s" % missing)
         expect(numbers["redis_keyspace_misses_total"] == 1, "misses")
         expect(numbers["blitzdb_truncated_bytes"] == 0 and "blitzdb_log_unsynced_bytes" in numbers, "gauges of the log")
         info = client.info("memory")
