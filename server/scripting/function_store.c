@@ -63,7 +63,7 @@ static blitzdb_status put(struct bzs_call *call, const void *user) {
     if (status == BLITZDB_OK) {
         server->served->functions_version++;
         server->served->functions_counted = pack_counts(update->counts);
-        bzs_router_functions_changed(server->cluster);
+        bzs_router_note_keyless_write(server->cluster);
     }
     return status;
 }

@@ -190,12 +190,7 @@ bool bzs_router_is_foreign_key(const struct bzs_cluster *cluster, struct bzs_sli
     return bzs_router_is_sharded(cluster) && cluster->slot_states[bzs_slot_of(key)] != BZS_SLOT_OWN;
 }
 
-void bzs_router_functions_changed(struct bzs_cluster *cluster) {
-    if (cluster != NULL)
-        cluster->saw_keyless_write = true;
-}
-
-void bzs_router_keyspace_replaced(struct bzs_cluster *cluster) {
+void bzs_router_note_keyless_write(struct bzs_cluster *cluster) {
     if (cluster != NULL)
         cluster->saw_keyless_write = true;
 }

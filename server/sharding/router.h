@@ -69,10 +69,9 @@ void bzs_router_return_ticket(struct bzs_cluster *cluster, uint64_t ticket);
 bool bzs_router_is_sharded(const struct bzs_cluster *cluster);
 /** Returns true if another shard owns the key's slot. Such a key is being imported, or is orphaned. */
 bool bzs_router_is_foreign_key(const struct bzs_cluster *cluster, struct bzs_slice key);
-/** Reports that a command has stored function libraries, which makes a running migration start again. */
-void bzs_router_functions_changed(struct bzs_cluster *cluster);
-/** Reports a flush or a swap of keyspaces, which makes a running migration start again. */
-void bzs_router_keyspace_replaced(struct bzs_cluster *cluster);
+/** Reports a flush, a swap of keyspaces or a change of the functions. A running migration then starts again.
+ */
+void bzs_router_note_keyless_write(struct bzs_cluster *cluster);
 /** Reports an eviction, which a running migration has to take into account. */
 void bzs_router_key_evicted(struct bzs_cluster *cluster, struct bzs_slice key);
 

@@ -61,7 +61,7 @@ static bool is_async(const struct bzs_call *call) {
 /** Records a flush or a swap, so that running imports and migrations can tell that their keys may be gone. */
 static blitzdb_status note_flush(const struct bzs_call *call) {
     atomic_fetch_add(&call->server->flushes, 1);
-    bzs_router_keyspace_replaced(call->server->cluster);
+    bzs_router_note_keyless_write(call->server->cluster);
     return bzs_import_note_flush(call->db);
 }
 
