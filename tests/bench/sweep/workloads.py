@@ -158,8 +158,9 @@ def sorted_sets() -> Iterator[Workload]:
         yield row("zrange-10", lambda s: "ZRANGE board 0 9 REV WITHSCORES")
         yield row("zadd-zpopmin", lambda s: [f"ZADD board {s.beyond} player:{s.beyond}", "ZPOPMIN board"])
     yield row("zadd-10", lambda s: "ZADD board " + " ".join(f"{s.any} player:{s.any}" for _ in range(10)), pipeline=4)
-    yield Workload("sorted-set", "zadd-3-long", lambda s: "ZADD board " + " ".join(f"{s.any} {s.any}{LONG}" for _ in range(3)),
-                   1000, "members", in_chunks("ZADD board", lambda n: f"{n} {n}{LONG}"), pipeline=4)
+    row = partial(Workload, "sorted-set", size=1000, unit="members", fill=in_chunks("ZADD board", lambda n: f"{n} {n}{LONG}"))
+    yield row("zadd-3-long", lambda s: "ZADD board " + " ".join(f"{s.any} {s.any}{LONG}" for _ in range(3)), pipeline=4)
+    yield row("zscan-long", lambda s: "ZSCAN board 0 COUNT 1000 MATCH job:*", **HEAVY)
     row = partial(Workload, "sorted-set", size=10000, unit="members", fill=in_chunks("ZADD pages", lambda n: f"0 {URL}{n}"))
     yield row("zscore-tied", lambda s: f"ZSCORE pages {URL}{s.any}")
     yield row("zscan-tied", lambda s: "ZSCAN pages 0 COUNT 1000 MATCH ftp:*", **HEAVY)
