@@ -78,7 +78,7 @@ static bool has_code(const struct bzd_tags *tags, uint64_t code) {
 bool bzd_tags_take_from_tree(struct bzd_tags *tags) {
     struct bzd_execution *execution = tags->execution;
     const struct bzd_view *view = &execution->view;
-    if (!tags->field->is_sorted || view->due_count > 0)
+    if (!tags->field->is_sorted)
         return false;
     const struct bzd_pairs *tree = bzd_execution_tree(execution, tags->field);
     uint64_t examined = 0;
@@ -89,8 +89,13 @@ bool bzd_tags_take_from_tree(struct bzd_tags *tags) {
             return false;
         if (!has_code(tags, pair.code)) {
             if (++examined > execution->query.effort && execution->query.effort != 0)
-                bzd_execution_fail(execution, BLITZDB_TOO_LARGE, NULL,
-                                   "the query must examine more keys than its effort allows");
+                return false; /* An expired key counts once for each word here, but only once in a scan. */
+            if (!bzd_view_is_live(view, pair.entry, tags->field)) {
+                run = (struct bzd_pair_run){run.pairs + 1, run.rank + 1, run.count - 1};
+                if (run.count == 0 && run.rank < bzd_pairs_count(tree))
+                    run = bzd_pairs_run(tree, run.rank);
+                continue;
+            }
             add_entry(tags, pair.entry);
         }
         if (pair.code == UINT64_MAX)

@@ -21,9 +21,9 @@ struct bzd_tags {
 bool bzd_tags_take(void *user, struct bzd_key_batch *batch, uint64_t keys);
 
 /**
- * Adds the words of all keys by reading at most one key for each sort code in the field's tree. Returns false
- * if that is not possible, for example because several words share a code. Some words may have been added by
- * then, and the caller must scan the keys.
+ * Adds the words of all keys by reading at most one unexpired key for each sort code in the field's tree.
+ * Returns false if that is not possible, for example because several words share a code. Some words may have
+ * been added by then, and the caller must scan the keys.
  */
 bool bzd_tags_take_from_tree(struct bzd_tags *tags);
 

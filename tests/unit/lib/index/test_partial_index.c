@@ -243,3 +243,22 @@ Test(partial, finds_empty_tags) {
         cr_assert_str_eq(tags_of("t"), ": :x :y");
     }
 }
+
+/** Expired keys that await removal do not make a list of the tags examine every key. */
+Test(partial, lists_tags_without_a_scan_while_keys_expire) {
+    const blitzdb_column column = {"t", BLITZDB_COLUMN_TAG, 0};
+    blitzdb_query query = {.columns = &column, .column_count = 1, .effort = 500};
+    OK(blitzdb_index_create(db, &declared, NULL));
+    for (int i = 0; i < 1000; i++) {
+        char key[16];
+        (void)snprintf(key, sizeof key, "%d", i);
+        put(key, "tag", i < 200 ? "x,z" : i == 200 ? "x" : "y");
+        if (i < 200)
+            OK(blitzdb_expire(db, key, strlen(key), 10));
+    }
+    mem_env_advance_ms(disk, 10);
+
+    cr_assert_str_eq(rows_of(db, query), ":x :y");
+    query.effort = 100;
+    cr_assert_str_eq(rows_of(db, query), "TOO_LARGE");
+}
