@@ -22,12 +22,12 @@ enum { BZD_SLOT_KEY, BZD_SLOT_HASH, BZD_SLOTS_MAX = 130 };
 
 /** Where the value of a property comes from. */
 enum bzd_provenance {
-    BZD_FROM_STAGE,      /**< a GROUP stage computes it */
-    BZD_FROM_EXPRESSION, /**< an APPLY stage computes it */
+    BZD_FROM_STAGE,      /**< A GROUP stage computes the value. */
+    BZD_FROM_EXPRESSION, /**< An APPLY stage computes the value. */
     BZD_FROM_KEY,
-    BZD_FROM_COLUMN,        /**< it is a column of the query */
-    BZD_FROM_JSON_ELEMENTS, /**< it is the list of all values at a JSON path */
-    BZD_FROM_JSON_FIRST,    /**< it is the first of those values */
+    BZD_FROM_COLUMN,        /**< The value is a column of the query. */
+    BZD_FROM_JSON_ELEMENTS, /**< The value is the list of all matches of a JSON path. */
+    BZD_FROM_JSON_FIRST,    /**< The value is the first match of a JSON path. */
 };
 
 struct bzd_property {
@@ -37,8 +37,8 @@ struct bzd_property {
     uint16_t since;                /**< the first step that can read it */
     uint8_t origin;                /**< ::bzd_provenance */
     uint8_t position;              /**< the index of its column in the query */
-    bool is_read;                  /**< a step reads it */
-    bool is_identity;              /**< it is the key, or part of what the rows are grouped by */
+    bool is_read;                  /**< A step reads this property. */
+    bool is_identity;              /**< The property is the key, or the rows are grouped by it. */
 };
 
 /** The properties of the rows before the first GROUP or after a GROUP, and the values of the current row. */

@@ -362,7 +362,7 @@ static void plan_columns(const struct planning *planning, const struct bzd_stage
     for (size_t i = 0; columns != NULL && i < plan->source->count; i++) {
         struct bzd_property *property = &plan->source->properties[i];
         if (property->origin == BZD_FROM_COLUMN && !property->is_read && plan->result != plan->source)
-            property->origin = BZD_FROM_STAGE; /* No step reads it before a GROUP drops it. */
+            property->origin = BZD_FROM_STAGE; /* No step reads the property before a GROUP drops it. */
         if (property->origin != BZD_FROM_COLUMN)
             continue;
         property->position = (uint8_t)query->column_count;

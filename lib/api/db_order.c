@@ -62,7 +62,7 @@ enum { FETCHED_AT_ONCE = 64 };
 /** Keys whose entries are looked up together, so that the cache misses overlap. */
 struct fetching {
     const struct bzd_store *store;
-    unsigned keyspace; /**< the stored number of the keyspace */
+    unsigned keyspace; /**< the stored keyspace number (see store/keyspaces.h) */
     uint32_t flags;
     int64_t now_ms;
     struct bzd_key_walk walk;          /**< the walk that supplies the keys */

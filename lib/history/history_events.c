@@ -141,7 +141,7 @@ static void visit(struct bzd_walk *walk, const struct bzd_record *record, uint64
         return;
     if (bzd_record_is_copy(record->type))
         listing->copied_at = position;
-    else if (record->type == BZD_RECORD_DEL && position != listing->copied_at) /* It is not a rename. */
+    else if (record->type == BZD_RECORD_DEL && position != listing->copied_at) /* A rename is skipped. */
         visit_deletion(walk, record, position);
     else if (record->type == BZD_RECORD_EDIT)
         visit_edits(walk, record, position);

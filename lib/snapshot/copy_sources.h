@@ -17,7 +17,7 @@
 #include "store/store.h"
 
 struct bzd_copy_source {
-    struct bzd_watch name; /**< its node in the shard's hash table of sources */
+    struct bzd_watch name; /**< this key's node in the shard's hash table of sources */
     struct bzd_copy_source *next;
     uint64_t bytes;
     uint8_t entry[]; /**< a copy of the entry, which holds a reference to its value */

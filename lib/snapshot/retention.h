@@ -26,10 +26,11 @@ struct bzd_retention {
     /** Guards `limits` and the removal of files. It is taken before `mark_mutex`. */
     struct bzd_mutex prune_mutex;
     struct bzd_history_limits limits;
-    struct bzd_manifest manifest; /**< It names the current base. A change needs both mutexes. */
+    /** The manifest names the current base snapshot. Changing it requires both mutexes. */
+    struct bzd_manifest manifest;
     struct bzd_mutex mark_mutex;
     uint64_t marked;    /**< the position of the last mark; guarded by `mark_mutex` */
-    uint64_t marked_ns; /**< its monotonic time; guarded by `mark_mutex` */
+    uint64_t marked_ns; /**< the monotonic time of the last mark; guarded by `mark_mutex` */
     /* These fields are atomic. */
     _Atomic bool records_times;
     _Atomic bool has_made_room; /**< History was removed for a full disk, and that has not been logged yet. */

@@ -6,7 +6,8 @@
 
 /* The unit of these costs is the time that it takes to move one byte. */
 enum { COST_BUCKET = 16, COST_ENTRY = 256, COST_PAGE = 1024 };
-enum { RUNS_PER_PIECE = 4 }; /* the number of evacuated runs of entries that one piece of a pass empties */
+/* One step of compaction empties this many runs of entries that are marked for evacuation. */
+enum { RUNS_PER_PIECE = 4 };
 enum { COLLECTS_MAX = 2, SLACK_MIN = 512 * 1024 };
 /*
  * A pass reads every key, and writers keep creating unused memory. So while there are writes, compaction
@@ -17,13 +18,13 @@ enum { PIECES_PER_REST = 64 };
 struct piece {
     struct bzd_compaction *at;
     struct bzd_shard *shard;
-    uint32_t entries_seen; /**< in the current bucket */
+    uint32_t entries_seen; /**< the number of entries visited in the current bucket */
     size_t cost;
 };
 
 /**
- * Moves the blob of a large string if its arena asks for that. Returns false if the piece has used up its
- * budget. If the allocation fails, the blob stays where it is.
+ * Moves the blob of a large string if its arena asks for that. Returns false if this step of compaction has
+ * used up its budget. If the allocation fails, the blob stays where it is.
  */
 static bool tidy_string(struct piece *piece, uint8_t *block) {
     const struct bzd_home home = piece->shard->home;

@@ -5,10 +5,10 @@
  *
  * When an arena of the heap holds much more memory than is used, a *pass* goes through all collections, and
  * moves a few pages each time it holds a shard's lock. Pages that it misses because the data changes
- * meanwhile are left for a later pass. One such step is a *piece*. Shared pages are never moved. Under a
- * memory limit, a pass may first move the entries out of the *runs* (groups of equal-sized blocks) that an
- * arena has marked for evacuation. It finds those entries in the runs themselves (run_entries.h), so other
- * keys cost nothing.
+ * meanwhile are left for a later pass. The work under one acquisition of the lock is a *piece*. Shared pages
+ * are never moved. Under a memory limit, a pass may first move the entries out of the *runs* (groups of
+ * equal-sized blocks) that an arena has marked for evacuation. It finds those entries in the runs themselves
+ * (run_entries.h), so other keys cost nothing.
  */
 #ifndef BZD_COMPACT_H
 #define BZD_COMPACT_H
@@ -44,7 +44,9 @@ struct bzd_compaction {
  */
 bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, bool is_quiet);
 
-/** Does one piece of a pass that the caller has begun. Returns true if the pass is complete. No lock is held.
+/**
+ * Does one step of a compaction pass that the caller has begun. Returns true if the pass is complete. The
+ * caller holds no lock.
  */
 bool bzd_compact_piece(struct bzd_compaction *at, struct bzd_store *store);
 /**

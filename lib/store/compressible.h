@@ -14,7 +14,7 @@
 /** The plain bytes of a value that may be compressed. `buffer` is reused from one value to the next. */
 struct bzd_compressible {
     struct bzd_slice bytes;
-    uint64_t version; /**< of a document */
+    uint64_t version; /**< the document's version, if the value is a document */
     struct bzd_buffer buffer;
 };
 

@@ -285,7 +285,9 @@ static void add_waste(struct bzd_dictionaries *all, enum bzd_compression_stage s
     all->wasted_work[stage] = sum < 0 ? 0 : (uint32_t)(sum < WASTE_MAX ? sum : WASTE_MAX);
 }
 
-/** Does a piece in the next shard that has candidates, and returns false if there is none. */
+/**
+ * Does one step of compression in the next shard that has candidate keys. Returns false if no shard has any.
+ */
 static bool do_piece(struct bzd_store *store, enum bzd_compression_stage stage, uint64_t ceiling_bytes) {
     struct bzd_dictionaries *all = &store->dictionaries;
     struct compression_piece piece = {.store = store,
@@ -431,8 +433,8 @@ static bool prepare_dictionary(struct bzd_store *store) {
 }
 
 /**
- * Does a piece unless the stage has recently wasted too much work. A pass visits the keys in the order of
- * their hashes, so the rest of it would probably save as little.
+ * Does one step of compression, unless the stage has recently wasted too much work. A pass visits the keys in
+ * the order of their hashes, so the rest of the pass would probably save as little.
  */
 static bool do_useful_piece(struct bzd_store *store, enum bzd_compression_stage stage, uint32_t waste_max) {
     if (store->dictionaries.wasted_work[stage] < waste_max)

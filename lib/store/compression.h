@@ -69,7 +69,7 @@ bool bzd_compression_cool(struct bzd_store *store);
 
 /** The entries that an index is about to cover. */
 struct bzd_coverage {
-    unsigned keyspace; /**< as stored */
+    unsigned keyspace; /**< the stored keyspace number (see store/keyspaces.h) */
     bool (*covers)(const void *user, const struct bzd_entry *entry);
     const void *user;
 };

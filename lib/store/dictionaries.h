@@ -44,9 +44,13 @@ struct bzd_dictionaries {
     _Atomic uint32_t next_shard;
     _Atomic uint64_t work_done;   /**< about the bytes that were converted since memory was last compacted */
     _Atomic uint64_t limit_bytes; /**< the memory limit of the database, or 0 */
-    _Atomic uint64_t load_excess_bytes; /**< A load retrains once it exceeds the limit by this much. */
-    _Atomic uint64_t caught_up_bytes;   /**< bzd_store_claimed_bytes() after a load last caught up */
-    _Atomic uint64_t adopted_bytes;     /**< a new dictionary's bytes, until eviction accounts for them */
+    /**
+     * While data is being loaded, the dictionary is retrained once the memory use exceeds the limit by more
+     * than this amount.
+     */
+    _Atomic uint64_t load_excess_bytes;
+    _Atomic uint64_t caught_up_bytes; /**< bzd_store_claimed_bytes() after a load last caught up */
+    _Atomic uint64_t adopted_bytes;   /**< a new dictionary's bytes, until eviction accounts for them */
     /**
      * For each stage, the recent work in excess of what the saved bytes justify (see COST_PER_SAVED_BYTE).
      */
@@ -73,7 +77,7 @@ void bzd_dictionaries_deinit(struct bzd_dictionaries *all);
 /** Sets the codec, which may be NULL. If the codec still has a dictionary, that one becomes current. */
 void bzd_dictionaries_set_codec(struct bzd_dictionaries *all, const blitzdb_codec *codec);
 
-/** What a thread compresses with. */
+/** The codec and the dictionary that a thread uses for compression. */
 struct bzd_dictionary_use {
     unsigned number; /**< the current dictionary, or 0 */
     blitzdb_codec codec;

@@ -5,7 +5,7 @@
 enum {
     SAMPLE_BYTES = 4 << 20,
     SUFFICIENT_SAMPLE_BYTES = 256 << 10,
-    SAMPLE_BUCKETS = 1024,       /* in all shards together */
+    SAMPLE_BUCKETS = 1024,       /* This many buckets are sampled in all shards together. */
     SAMPLED_VALUE_MAX = 8 << 10, /* A dictionary helps only at the start of a longer value. */
     TEST_SHARE = 8,              /* One value in this many is not trained on, but tests dictionaries. */
     GAIN_SHARE = 24,             /* A new dictionary must save 1/GAIN_SHARE over the current state. */

@@ -108,8 +108,8 @@ struct bzd_observers {
     struct bzd_observer *order;
     struct bzd_guard *guard;
     /* For each stored keyspace, these flags say whether `order` and `guard` observe it. */
-    _Atomic bool
-        is_ordered[BLITZDB_KEYSPACES_MAX]; /**< It may be set without shard locks, before they are scanned. */
+    /** A flag in this array may be set without the shard locks, before the shards are scanned. */
+    _Atomic bool is_ordered[BLITZDB_KEYSPACES_MAX];
     bool is_guarded[BLITZDB_KEYSPACES_MAX];
 };
 

@@ -67,7 +67,7 @@ struct bzd_partition {
     _Atomic uint64_t *shard_totals;
     /** The shard's sums for this partition's group of keyspaces, guarded by the lock. NULL for keyspace 0. */
     uint32_t *group_totals;
-    unsigned keyspace;             /**< as stored */
+    unsigned keyspace;             /**< the stored keyspace number (see store/keyspaces.h) */
     _Atomic uint32_t *slot_counts; /**< the counts of the whole keyspace, or NULL if slots are not counted */
     _Atomic uint64_t *table_claim; /**< the store's counter; see bzd_store_claimed_bytes() */
     /* guarded by the lock */

@@ -52,7 +52,7 @@ struct bzd_view_chunk {
  * them.
  */
 struct bzd_view_backlog {
-    struct bzd_view_partition *_Atomic partitions; /**< a list of those that have old versions */
+    struct bzd_view_partition *_Atomic partitions; /**< the list of partitions that have old versions */
     struct bzd_view_chunk *_Atomic chunks; /**< a list, of which only the first is still being filled */
     _Atomic bool has_full_chunk;
     /** The bytes in the first chunk. A writer would have a cache miss if it read them from the chunk. */
@@ -63,7 +63,7 @@ struct bzd_read_view {
     struct bzd_read_view *next; /**< the next older view; it changes under the write locks of all shards */
     /* constant */
     struct bzd_arena *arenas;    /**< the arenas of entries */
-    struct bzd_ref_marks *marks; /**< one set for each of them */
+    struct bzd_ref_marks *marks; /**< one set of marks for each arena */
     struct bzd_heap *heap;
     _Atomic uint64_t *retired_bytes;   /**< the store's count of bytes exempt from the memory limit */
     _Atomic uint64_t *allocated_bytes; /**< the store's count of what views have allocated */

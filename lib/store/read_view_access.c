@@ -152,7 +152,7 @@ struct scan {
     bool covers_bucket;  /**< Every entry of the current bucket lies in that range. */
     size_t cost;         /**< entries and steps so far */
     size_t cost_max;
-    uint64_t heap_bytes; /**< of the collections and large strings that the batch keeps alive */
+    uint64_t heap_bytes; /**< the size of the collections and large strings that the batch keeps alive */
     blitzdb_status status;
 };
 

@@ -21,7 +21,7 @@
 #include "types/value_load.h"
 
 struct bzd_tracked_key {
-    struct bzd_watch name;        /**< its node in the transaction's hash table of keys */
+    struct bzd_watch name;        /**< this key's node in the transaction's hash table of keys */
     struct bzd_tracked_key *next; /**< the next key of the transaction */
     struct bzd_tracked_key *next_in_use;
     bool is_in_use; /**< The table holds the transaction's state. */

@@ -9,9 +9,9 @@
  *
  * There is no training phase. training.h replaces one cell at a time, in small steps.
  *
- * A version of the cells that has several owners never changes, so a thread that has retained it can search
- * it without a lock. All other operations, including retaining and releasing, must be called by one thread at
- * a time. After a function has failed for lack of memory, the inverted file can only be destroyed.
+ * A version of the cells that has several references never changes, so a thread that has retained it can
+ * search it without a lock. All other operations, including retaining and releasing, must be called by one
+ * thread at a time. After a function has failed for lack of memory, the inverted file can only be destroyed.
  */
 #ifndef BZD_IVF_H
 #define BZD_IVF_H
@@ -23,7 +23,7 @@
 struct bzd_ivf_cells {
     uint32_t owners;
     uint32_t capacity;
-    struct bzd_ivf_cell *all[]; /**< by number; NULL for an unused number */
+    struct bzd_ivf_cell *all[]; /**< The cells are indexed by number. An unused number has NULL. */
 };
 
 /** The progress of replacing a cell (see training.h). Only training.c changes it. */
@@ -69,7 +69,7 @@ static inline uint32_t bzd_ivf_cells_listed(const struct bzd_ivf_cells *cells, s
     return (uint32_t)(uintptr_t)bzd_ivf_cell_entry(cells->all[0], width, at);
 }
 
-/** Adds an owner to the current version, and returns it. Returns NULL if `ivf` is NULL or has no points. */
+/** Returns a new reference to the current version of the cells, or NULL if `ivf` is NULL or has no points. */
 static inline struct bzd_ivf_cells *bzd_ivf_retain(const struct bzd_ivf *ivf) {
     if (ivf == NULL || ivf->count == 0)
         return NULL;
@@ -77,7 +77,10 @@ static inline struct bzd_ivf_cells *bzd_ivf_retain(const struct bzd_ivf *ivf) {
     return ivf->cells;
 }
 
-/** Removes an owner from a version, which may be NULL. */
+/**
+ * Drops a reference to a version of the cells, and frees the version if no reference is left. `cells` may be
+ * NULL.
+ */
 void bzd_ivf_cells_release(struct bzd_ivf_cells *cells, const blitzdb_env *env);
 
 #endif

@@ -2,7 +2,7 @@
  * @file
  * @brief A cell: a centre, and the codes of the points near it, in one copy-on-write allocation.
  *
- * A cell with several owners never changes, so it can be read without a lock. Everything else, including
+ * A cell with several references never changes, so it can be read without a lock. Everything else, including
  * releasing, must be done by one thread at a time. A function that changes a cell may move it. It returns
  * false if memory runs out, and the cell is then unchanged.
  */
@@ -47,7 +47,7 @@ static inline uint64_t bzd_ivf_cell_slots(const struct bzd_ivf_cell *cell, uint3
 
 /** Creates an empty cell, or returns NULL. */
 struct bzd_ivf_cell *bzd_ivf_cell_create(struct bzd_ivf_space *space, const float *centre);
-/** Removes an owner from a cell, which may be NULL. */
+/** Drops a reference to a cell, and frees the cell if no reference is left. `cell` may be NULL. */
 void bzd_ivf_cell_release(struct bzd_ivf_cell *cell, const blitzdb_env *env);
 /** Releases a cell that is removed from the current version, and subtracts its size from the memory usage. */
 void bzd_ivf_cell_discard(struct bzd_ivf_cell *cell, struct bzd_ivf_space *space);

@@ -32,7 +32,7 @@ struct bzd_waiter {
     const blitzdb *db;
     struct bzd_event *event;      /**< wakes the call */
     uint64_t ticket;              /**< orders the calls by arrival */
-    struct bzd_wait_queue *queue; /**< NULL while it is in no queue */
+    struct bzd_wait_queue *queue; /**< NULL while the waiter is in no queue */
     struct bzd_waiter *previous, *next;
     _Atomic bool is_due; /**< the key has to be examined */
 };

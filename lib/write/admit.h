@@ -16,8 +16,8 @@
 blitzdb_status bzd_admit(const blitzdb *db, size_t growth);
 
 /**
- * Evicts keys, if necessary, after a write that may have exceeded the memory limit. In a section it does
- * nothing, because the end of the section makes room.
+ * Evicts keys, if necessary, after a write that may have exceeded the memory limit. Inside a section (a
+ * transaction of blitzdb/section.h) nothing is evicted until the section ends.
  */
 void bzd_admit_after_write(const blitzdb *db);
 

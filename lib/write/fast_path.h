@@ -37,7 +37,7 @@ struct bzd_fast_path {
      */
     struct bzd_shard *const *shards, *const *other_shards;
     uint32_t shard_mask;
-    uint8_t keyspace;           /**< as stored */
+    uint8_t keyspace;           /**< the stored keyspace number (see store/keyspaces.h) */
     _Atomic uint8_t tracks_use; /**< a copy of the database's `tracks_use` */
     _Atomic uint8_t slow_reasons;
     struct bzd_name_key name_key;

@@ -26,7 +26,7 @@ enum { BZD_OPTIMISTIC_ROOM_BYTES = 6144 };
 
 struct bzd_optimistic {
     struct bzd_tracked_key *keys;   /**< all keys that the transaction has added */
-    struct bzd_tracked_key *in_use; /**< the keys that it has used since the last pause */
+    struct bzd_tracked_key *in_use; /**< the keys that the transaction has used since the last pause */
     /** A hash table of its keys. It is needed only when `room` is full; until then, `keys` is searched. */
     struct bzd_watchers *names;
     uint8_t *room;      /**< ::BZD_OPTIMISTIC_ROOM_BYTES for its first keys, which are not freed one by one */
@@ -44,7 +44,7 @@ struct bzd_optimistic {
      * The logged parts that its first record, a JOIN, refers to, or NULL. They must be valid at the commit.
      */
     const struct bzd_parts_log *joined;
-    int64_t resumed_ms;  /**< when it last resumed, or 0 if it has never paused */
+    int64_t resumed_ms;  /**< when the transaction last resumed, or 0 if it has never paused */
     size_t absent_bytes; /**< the memory for tracking absent keys that were first added after a pause */
     /* The following fields validate the transaction after a pause. */
     /** The transaction's watches set this flag when another writer changes one of its keys. */

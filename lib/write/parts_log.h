@@ -27,7 +27,7 @@ struct bzd_parts_source {
 /** The parts of one change. The caller zeroes it first, and must call bzd_parts_log_end() last. */
 struct bzd_parts_log {
     uint64_t number;  /**< identifies the parts if all of them are logged, and is 0 otherwise */
-    uint64_t count;   /**< the number of elements in them */
+    uint64_t count;   /**< the number of elements in the parts */
     uint64_t unused;  /**< identifies parts that need a FORGET record, or is 0 */
     uint64_t windows; /**< how many snapshots had begun before the first part */
     bool delays_snapshots;

@@ -27,7 +27,7 @@ enum { UNCHANGED_BYTES_MAX = 4 };
 struct owners {
     bool has_table;                  /**< The entry in the table owns the blob. */
     struct bzd_tracked_key *tracked; /**< the tracked key whose rollback state owns the blob, or NULL */
-    bool are_all;                    /**< These are all owners: no other key, reader or index uses it. */
+    bool are_all;                    /**< No other key, reader or index refers to the blob. */
 };
 
 static blitzdb_status find_owners(struct bzd_txn *txn, const struct bzd_txn_key *txn_key,

@@ -30,7 +30,7 @@
  */
 enum { BZD_RECLAIM_LIMIT_MIN = 4 * 1024 * 1024 };
 
-/** Forgets what was measured under the last limit. */
+/** Resets the threshold and the overhead, which were measured under the previous memory limit. */
 void bzd_reclaim_reset(struct bzd_reclaim *reclaim);
 
 /** Returns true if a write that allocates `demand` bytes must call bzd_reclaim_for_write(). It takes no lock.
@@ -47,7 +47,9 @@ void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand, size_t growth
  * eviction.
  */
 void bzd_reclaim_note_growth(struct bzd_core *core, uint64_t bytes);
-/** Does one piece of the work for maintenance, and returns true if there is more. The caller holds no lock.
+/**
+ * Does one step of reclaiming memory for maintenance, and returns true if work remains. The caller holds no
+ * lock.
  */
 bool bzd_reclaim_round(struct bzd_core *core);
 /** Lowers the overhead if the slack has shrunk since it was measured. It takes no lock. */

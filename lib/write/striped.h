@@ -29,11 +29,15 @@
 
 /** What a transaction does to its keys. Each kind demands more than the one before it. */
 enum bzd_striped_work {
-    /** It sets every key, without a condition or an expiry, to the value in the key's `now.value`. */
+    /**
+     * The transaction sets every key, without a condition or an expiry, to the value in the key's
+     * `now.value`.
+     */
     BZD_STRIPED_PLAIN_SETS,
-    BZD_STRIPED_IGNORES_VALUES, /**< It replaces or deletes entries without reading their values. */
-    BZD_STRIPED_READS_VALUES,   /**< It also reads their values. */
-    BZD_STRIPED_UNSUPPORTED,    /**< It needs the write locks. */
+    /** The transaction replaces or deletes entries without reading their values. */
+    BZD_STRIPED_IGNORES_VALUES,
+    BZD_STRIPED_READS_VALUES, /**< The transaction also reads their values. */
+    BZD_STRIPED_UNSUPPORTED,  /**< The transaction needs the write locks. */
 };
 
 /**

@@ -29,7 +29,7 @@ struct bzd_txn_key {
     uint64_t held; /**< a bit mask of the stripes that are unlocked through this key (striped.h) */
     /** The key's entry in the table, or 0. It may have expired, and the key is then not `present`. */
     bzd_ref old_ref;
-    const uint8_t *old_block; /**< its address */
+    const uint8_t *old_block; /**< the address of the entry `old_ref` */
     /* the change that the commit will make */
     enum bzd_change change;
     bool has_records;        /**< The transaction has encoded records about this key. */

@@ -52,9 +52,9 @@ blitzdb_status bzd_txn_log_append(const blitzdb *db, const struct bzd_record *re
 blitzdb_status bzd_txn_log_append_removal(struct bzd_core *core, const struct bzd_entry *entry);
 
 /**
- * Appends the records that a section has collected, while it still holds its locks. If there are any, it sets
- * `position_out` to the position after them. Returns LOG_FAILED if the log has failed since the section
- * began.
+ * Appends the records that a section has collected, while the section still holds its locks. If there are
+ * any, this function sets `position_out` to the position after them. Returns LOG_FAILED if the log has failed
+ * since the section began.
  */
 blitzdb_status bzd_txn_log_append_section(struct bzd_section *section, uint64_t *position_out);
 

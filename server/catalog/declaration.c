@@ -36,7 +36,7 @@ static unsigned categories_of(const struct bzs_command *command) {
     unsigned speed = (flags & BZS_FAST) != 0 ? BZS_AT_FAST : BZS_AT_SLOW;
     /* A read-only script is not in @read, because it reads only through the commands that it calls. */
     bool is_script = command->family == BZS_FAMILY_SCRIPTING;
-    if (command->handler == NULL) /* It is only a container for subcommands. */
+    if (command->handler == NULL) /* The command is only a container for subcommands. */
         return speed;
     return speed | (command->categories != 0 ? command->categories : families[command->family].category) |
            ((flags & BZS_WRITE) != 0 ? BZS_AT_WRITE : 0) |

@@ -12,7 +12,7 @@
 struct bzs_acceptor {
     /* Constant while the threads run */
     struct bzs_listener listener;
-    struct bzs_loop *loops; /**< loop_count of them */
+    struct bzs_loop *loops; /**< an array of `loop_count` event loops */
     unsigned loop_count;
     /** The sockets on which SHUTDOWN arrives stay open until the process ends. Only main() sets this. */
     bool keeps_shutdown_sockets;

@@ -52,9 +52,10 @@ struct bzs_connection {
     struct bzs_link held;      /**< The link in the loop's list `held`. */
     struct bzs_tunnel *tunnel; /**< This end of the tunnel of a forwarded client, or NULL. */
     bool commands_left;        /**< `input` may hold a complete command, which can run without new input. */
-    bool is_gathered;          /**< It is on the first loop because the load was light (balance.h). */
-    bool is_broken;            /**< See bzs_connection_note_reset(). */
-    char addresses[];          /**< The remote and the local address, as two strings. */
+    /** The connection is on the first loop because the load was light (balance.h). */
+    bool is_gathered;
+    bool is_broken;   /**< See bzs_connection_note_reset(). */
+    char addresses[]; /**< The remote and the local address, as two strings. */
 };
 
 /** Returns the connection of a session. The session must belong to a connection. */

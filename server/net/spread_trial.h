@@ -37,9 +37,10 @@ enum bzs_placement {
 
 /** The measurements. A zeroed structure has none. */
 struct bzs_spread_trial {
-    double gathered_throughput;   /**< the commands per second of one thread, or 0 if they are unknown */
-    struct bzs_activity spread;   /**< the sum of the windows of the last trial */
-    enum bzs_placement placement; /**< the placement in the last window */
+    double gathered_throughput; /**< the commands per second of one thread, or 0 if they are unknown */
+    struct bzs_activity spread; /**< the sum of the windows of the last trial */
+    /** How the connections were distributed over the threads in the last measurement window. */
+    enum bzs_placement placement;
 };
 
 enum bzs_spread_verdict { BZS_SPREAD_UNDECIDED, BZS_SPREAD_IS_SLOWER, BZS_SPREAD_IS_FASTER };

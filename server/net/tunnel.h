@@ -46,7 +46,7 @@ struct bzs_tunnel {
     bool is_denied;
     char *last_error;  /**< The error that the client gets before it is closed, or NULL. */
     uint64_t term;     /**< The Raft term in which the attempts to open the tunnel began. */
-    int64_t began_ms;  /**< When they began. */
+    int64_t began_ms;  /**< When the first of those attempts began. */
     int64_t failed_ms; /**< When the last attempt failed. */
 
     /* Only the leader uses this field. */

@@ -24,7 +24,7 @@
 struct bzs_background_part {
     struct bzs_background_part *next;
     struct bzs_slice bytes;
-    void (*release)(void *part); /**< It is called, in any thread, once the bytes are sent or dropped. */
+    void (*release)(void *part); /**< Any thread may call this once the bytes are sent or dropped. */
 };
 
 /** Returns true if the client has named Valkey GLIDE as its library. It works for a proxy session too. */
@@ -56,16 +56,16 @@ struct bzs_background {
 
     /* Only for the worker's thread */
     bool wants_input; /**< The arguments point into the connection's input, which must be handed over. */
-    char *input;      /**< The input after it has been handed over. */
+    char *input;      /**< The connection's input buffer, once it has been handed over to this command. */
     /** Tracking invalidations that must follow the reply, or else the client would cache a stale reply. */
     struct bzs_reply invalidations;
-    bool invalidates_own_keys; /**< They include the keys for which the command is blocked. */
+    bool invalidates_own_keys; /**< `invalidations` includes the keys on which the command is blocked. */
 
     /* For a blocked command, guarded by the mutex of the blocked clients */
     struct bzs_blocked_client client;
-    uint32_t type;              /**< The ::blitzdb_type that it waits for. */
+    uint32_t type;              /**< The ::blitzdb_type that the command waits for. */
     bool is_disconnected;       /**< The command's client is known to have disconnected. */
-    struct bzs_slice ready_key; /**< The key for which it is being run. */
+    struct bzs_slice ready_key; /**< The key for which the command is being run. */
 
     /* For the thread that runs the command, and afterwards for the worker */
     struct bzs_reply reply;

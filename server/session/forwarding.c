@@ -161,8 +161,8 @@ static bool set_others(struct bzs_call *call, size_t index) {
 }
 
 /*
- * The handler does not see the setting, because it would send it to the other members. That message could
- * reach the leader after a later change that went through a tunnel, and undo it.
+ * The setting is hidden from the command's handler, which would send it to the other members. That message
+ * could reach the leader after a later change that went through a tunnel, and undo that change.
  */
 bool bzs_forwarding_set_events(struct bzs_call *call) {
     const size_t index = find_events_setting(call);

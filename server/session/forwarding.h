@@ -18,10 +18,11 @@ enum { BZS_FORWARDING_RETRY_MS = 25 };
 
 /** Where a command of a client that can be forwarded runs. The last two places need a tunnel. */
 enum bzs_place {
-    BZS_PLACE_MEMBER,  /**< It always runs on the member to which the client has connected. */
-    BZS_PLACE_SESSION, /**< It runs on the leader if the client has a tunnel, but does not open one. */
+    BZS_PLACE_MEMBER, /**< The command always runs on the member to which the client has connected. */
+    /** The command runs on the leader if the client has a tunnel, but does not open one. */
+    BZS_PLACE_SESSION,
     BZS_PLACE_LEADER,
-    BZS_PLACE_BOTH, /**< It runs as bzs_forwarding_set_events() describes. */
+    BZS_PLACE_BOTH, /**< The command runs as bzs_forwarding_set_events() describes. */
 };
 
 /** The result of the attempt to open a tunnel. */
@@ -38,7 +39,7 @@ enum bzs_forwarding_turn {
     BZS_FORWARDING_SEND, /**< The command belongs to a transaction on the leader. */
 };
 
-/** The tunnels that the owner of a worker provides. */
+/** The functions through which a worker forwards clients to the leader. Its event loop provides them. */
 struct bzs_forwarder {
     /** Tries to open a tunnel to the member with the address `leader`, which leads in `term`. */
     enum bzs_forwarding_start (*open)(struct bzs_session *session, const char *leader, uint64_t term);

@@ -19,8 +19,8 @@ static struct bzs_raft_message make_append_entries_result(const struct bzs_membe
                                                           const struct raft_append_entries_result *result) {
     bool is_early = result->rejected == 0 && !bzs_raft_log_is_hard_state_synced(member->log);
     /*
-     * The leader promotes a member or transfers leadership to it only if it reports that it is ready. A read
-     * replica never does; see read_replica.h.
+     * The leader promotes a member, or transfers leadership to it, only if the member reports that it is
+     * ready. A read replica never reports that; see read_replica.h.
      */
     bool is_ready =
         bzs_fsm_is_ready(member) && !member->setup.is_replica && !member->setup.raft_status->prepares_stop;

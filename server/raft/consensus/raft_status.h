@@ -143,7 +143,7 @@ struct bzs_raft_status {
 struct bzs_commit_progress {
     uint64_t committed;
     unsigned replicas; /**< The number of other members that have the requested position on disk. */
-    unsigned applied;  /**< The number of those members that have also applied it. */
+    unsigned applied;  /**< The number of those members that have also applied that position. */
     bool is_over;      /**< The role epoch has ended, so these numbers will not grow. */
 };
 

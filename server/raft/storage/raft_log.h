@@ -107,7 +107,10 @@ int bzs_raft_log_flush(struct bzs_raft_log *log);
 
 /** Begins a flush of the changes so far. A retry covers only the entries of the flush that has failed. */
 void bzs_raft_log_begin_flush(struct bzs_raft_log *log);
-/** Writes and syncs the flush that has begun. Any thread may call it, while the owner keeps using the log. */
+/**
+ * Writes and syncs the flush that has begun. Any thread may call this function while the thread that owns the
+ * log keeps using the log.
+ */
 void bzs_raft_log_write_flush(struct bzs_raft_log *log);
 /** Ends a flush that has been written, and returns its result like bzs_raft_log_flush(). */
 int bzs_raft_log_end_flush(struct bzs_raft_log *log);

@@ -19,7 +19,8 @@ enum bzs_execution_flags {
     BZS_EXECUTION_DECLARED = 1,  /**< The script declares flags, as every function and `#!lua` script does. */
     BZS_EXECUTION_NO_WRITES = 2, /**< The script has the flag no-writes. */
     BZS_EXECUTION_ALLOW_OOM = 4, /**< The script has the flag allow-oom. */
-    BZS_EXECUTION_FUNCTION = 8,  /**< FUNCTION KILL ends it instead of SCRIPT KILL. */
+    /** The script is a function, so FUNCTION KILL ends it instead of SCRIPT KILL. */
+    BZS_EXECUTION_FUNCTION = 8,
 };
 
 /** Says whether a script continues. The script must not be able to catch a restart or a kill. */

@@ -16,7 +16,7 @@
 #include "session/shared/worker.h"
 #include "session/suspend.h"
 
-/* ---- May it run? ---- */
+/* ---- Deciding whether a command may run ---- */
 
 static bool refuses_mode(struct bzs_call *call) {
     unsigned modes = call->session->modes;
@@ -157,13 +157,14 @@ static bool waits_for_claim(struct bzs_call *call) {
 }
 
 bool bzs_modes_admit(struct bzs_call *call) {
-    if (call->session->is_sentinel) /* Its commands depend neither on the data nor on the member's role. */
+    /* Sentinel commands depend neither on the data nor on the member's role. */
+    if (call->session->is_sentinel)
         return !refuses_mode(call);
     return !refuses_mode(call) && !postpones(call) && !waits_for_claim(call) &&
            (call->server->raft_status == NULL || bzs_routing_admit(call));
 }
 
-/* ---- Running it ---- */
+/* ---- Running a command ---- */
 
 /** Returns true if CLIENT TRACKING has to remember the keys of this command. */
 static bool is_tracked(const struct bzs_call *call, const struct bzs_peer *peer) {

@@ -42,8 +42,9 @@ static inline void bzs_scope_deinit(struct bzs_scope *scope) {
 blitzdb_section_options bzs_scope_options(const struct bzs_scope *scope, const struct bzs_multi *multi);
 
 /**
- * Lets a transaction that has begun below `maxmemory` pass it, so that it does not fail halfway. An eviction
- * policy needs no such exception, because it refuses only a value that is larger than the limit.
+ * Lets a transaction that has begun below `maxmemory` exceed that limit, so that the transaction does not
+ * fail halfway. An eviction policy needs no such exception, because it refuses only a value that is larger
+ * than the limit.
  */
 void bzs_scope_lift_limit(const struct bzs_server *server, const struct bzs_multi *multi,
                           blitzdb_section *section);

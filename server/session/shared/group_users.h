@@ -40,7 +40,7 @@ struct bzs_group_users {
     pthread_mutex_t commit_mutex; /**< Only the mutex of the Raft status is taken while it is held. */
     pthread_cond_t progressed;
 
-    /** It guards the fields below, and is taken before the library's locks. */
+    /** This mutex guards the fields below, and is taken before the library's locks. */
     pthread_mutex_t mutex;
     uint64_t serial; /**< The last entry of the log that is in force, or 0. */
     bool resets;     /**< The member has yet to replace the group's users by its own. */

@@ -14,9 +14,10 @@
 /** A command in the job pool that may make a large change. It is zeroed except for the first three fields. */
 struct bzs_large_change {
     struct bzs_server *server;
-    const blitzdb_key *keys; /**< the keys that it may claim; borrowed */
+    const blitzdb_key *keys; /**< the keys that the command may claim; borrowed */
     size_t key_count;
-    struct bzs_offloaded_script claim; /**< It is in the list of offloaded scripts if `is_command` is set. */
+    /** This entry is in the list of offloaded scripts if `claim.is_command` is set. */
+    struct bzs_offloaded_script claim;
 };
 
 /** Records that the calling thread runs this command, so that the library's events can be answered for it. */

@@ -22,8 +22,8 @@
 /** Says which clients a script keeps waiting. */
 enum bzs_claim {
     BZS_CLAIM_NOTHING,
-    BZS_CLAIM_KEYS,   /**< clients that would write a key that it has used */
-    BZS_CLAIM_SERVER, /**< all clients, because it holds all locks and a worker would block on them */
+    BZS_CLAIM_KEYS,   /**< clients that would write a key that the script has used */
+    BZS_CLAIM_SERVER, /**< all clients, because the script holds all locks and a worker would block on them */
 };
 
 /** A script, a transaction or a large command. Only its own thread changes it, under the mutex. */
@@ -35,7 +35,10 @@ struct bzs_offloaded_script {
     struct bzs_hash_set used_keys;
     bool uses_all_keys;
     bool is_function;
-    /** It is a large command or transaction without scripts, which has no time limit and cannot be killed. */
+    /**
+     * This entry describes a large command or transaction without scripts, which has no time limit and cannot
+     * be killed.
+     */
     bool is_command;
     const struct bzs_slice *argv;
     size_t argc;

@@ -34,10 +34,12 @@ struct bzs_script_store {
      */
     _Atomic uint64_t leaderships;
 
-    pthread_mutex_t write_mutex; /**< It guards `flushes_seen`, and is taken before the library's locks. */
-    uint64_t flushes_seen;       /**< UINT64_MAX until the store has been read. */
+    /** This mutex guards `flushes_seen`, and is taken before the library's locks. */
+    pthread_mutex_t write_mutex;
+    uint64_t flushes_seen; /**< UINT64_MAX until the store has been read. */
 
-    pthread_mutex_t offers_mutex; /**< It guards the fields below. No other lock is taken while it is held. */
+    /** This mutex guards the fields below. No other lock is taken while it is held. */
+    pthread_mutex_t offers_mutex;
     struct bzs_link offers;
     size_t offer_bytes;
 };
@@ -56,7 +58,9 @@ struct bzs_stored_script {
 blitzdb_status bzs_script_store_get(blitzdb *db, struct bzs_slice digest,
                                     struct bzs_stored_script *script_out);
 
-/** Asks for a script to be stored soon. It takes no lock of the database, and drops the offer if many wait.
+/**
+ * Queues a script to be stored soon, without taking a lock of the database. The script is dropped if it is
+ * too large, the queue is full or memory runs out.
  */
 void bzs_script_store_offer(struct bzs_script_store *store, const char *digest, struct bzs_slice text,
                             bool is_loaded);

@@ -78,7 +78,7 @@ struct bzs_forwarding {
     _Atomic unsigned clients_in;     /**< The clients that other members forward to this one. */
     _Atomic uint64_t commands;       /**< The commands that this member has forwarded. */
     _Atomic uint64_t failures;       /**< How often a known leader could not take a client. */
-    struct bzs_job events_job;       /**< It applies `received_events` (group_events.h). */
+    struct bzs_job events_job;       /**< This job applies `received_events` (group_events.h). */
     _Atomic int64_t received_events; /**< The last `notify-keyspace-events` that is to be applied. */
 };
 
@@ -152,7 +152,7 @@ struct bzs_server {
     struct bzs_baseline baseline;
     struct bzs_rates rates;
     struct bzs_buffer_sample buffer_sample;
-    struct bzs_trim_schedule trim_schedule; /**< Only the keeper's job uses it. */
+    struct bzs_trim_schedule trim_schedule; /**< Only the maintenance job (jobs/keeper.h) uses this. */
     struct bzs_tls tls;
     struct bzs_telemetry *telemetry; /**< the slow log, latency events and error counts */
 

@@ -23,7 +23,7 @@ void bzs_totals_reset(struct bzs_server *server);
 /** Starts the first sampling interval. */
 void bzs_rates_init(struct bzs_rates *rates);
 
-/** Updates the rates. The keeper calls this every second. */
+/** Updates the rates. The maintenance job (jobs/keeper.h) calls this every second. */
 void bzs_rates_sample(struct bzs_server *server, const blitzdb_stats_info *stats);
 
 /** Records the memory use if it is a new peak. */

@@ -57,7 +57,7 @@ struct bzs_worker_owner {
      * NULL, the owner cannot resume sessions, so no command blocks or is offloaded.
      */
     bool (*has_gone)(const struct bzs_session *session);
-    const struct bzs_forwarder *forwarder; /**< NULL if the owner cannot forward clients to the leader. */
+    const struct bzs_forwarder *forwarder; /**< NULL if the worker cannot forward clients to the leader. */
 };
 
 /** The owner of a worker that runs on the caller's thread. It wakes nothing and never empties the mailbox. */
@@ -96,10 +96,11 @@ struct bzs_worker {
     unsigned index;              /**< its index in the server's `workers` */
 
     /* Only the worker's thread uses these fields. */
-    bool loading;               /**< The worker still uses the placeholder, so most commands are refused. */
-    bool has_fixed_time;        /**< The owner sets the time, as in a replay or a script. */
+    bool loading; /**< The worker still uses the placeholder, so most commands are refused. */
+    /** The code that runs the worker sets the time, as in a replay or a script. */
+    bool has_fixed_time;
     int64_t now_ms;             /**< the Unix time at which the last batch of commands began */
-    int64_t tick_ms;            /**< the same on the monotonic clock, for timeouts */
+    int64_t tick_ms;            /**< the same moment on the monotonic clock, for timeouts */
     int64_t iteration_begin_ns; /**< when bzs_worker_read_clocks() last read the monotonic clock */
     int64_t unix_offset_ns;     /**< Unix time minus monotonic time */
     int64_t lease_offset_ms;    /**< In a group, ::BZS_LEASE_CLOCK is this far ahead of `tick_ms`. */

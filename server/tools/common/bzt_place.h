@@ -13,7 +13,7 @@
 /** Each text is "host:port". */
 struct bzt_place {
     char address[BZT_ENDPOINT_NAME_SIZE];  /**< identifies the member */
-    char endpoint[BZT_ENDPOINT_NAME_SIZE]; /**< what clients are told */
+    char endpoint[BZT_ENDPOINT_NAME_SIZE]; /**< the address that is announced to clients */
     char direct[BZT_ENDPOINT_NAME_SIZE];   /**< the host of `address`, with the plain or the TLS port */
 };
 

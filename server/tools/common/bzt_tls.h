@@ -24,7 +24,7 @@ struct bzt_tls_settings {
     bool is_insecure; /**< nothing is verified */
 };
 
-/** The end of an error about a server that answers a handshake with anything but TLS. */
+/** This advice ends the error message if a server replies to a handshake with anything but TLS. */
 #define BZT_TLS_PORT_ADVICE "; is this its tls-port? A plain port takes redis:// and no option of TLS"
 
 struct bzt_tls_context;

@@ -43,7 +43,7 @@ static const char help[] =
 struct tool {
     bool recovers, is_quiet, wants_help;
     const char *dir, *output, *time, *within;
-    uint64_t position; /**< UINT64_MAX if it was not given */
+    uint64_t position; /**< UINT64_MAX if the user gave no position */
     int64_t time_ms;
     struct history_events events;
     blitzdb_history_options options;

@@ -12,7 +12,8 @@ struct bzs_slice bzx_stream_id_text(blitzdb_stream_id id, char text_out[BZX_STRE
 
 /** Returns a database without keys that allocates with malloc(), or NULL if there is no memory. */
 static blitzdb *scratch_db(void) {
-    static blitzdb *db; /* It is reused, because opening one costs more than most streams do. */
+    /* The database is reused, because opening one costs more than processing most streams. */
+    static blitzdb *db;
     const blitzdb_options options = {.struct_size = sizeof options, .shard_count = 1};
     /* blitzdb_pump() frees the memory that earlier large values have left behind. */
     blitzdb_status status = db == NULL ? blitzdb_open(NULL, &options, &db) : blitzdb_pump(db, NULL);

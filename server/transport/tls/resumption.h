@@ -11,7 +11,10 @@
 
 struct bzs_resumption;
 
-/** Returns NULL if memory ran out. */
+/**
+ * Creates the session cache and the key for session tickets. Returns NULL if memory ran out or the key could
+ * not be generated.
+ */
 struct bzs_resumption *bzs_resumption_create(const struct bzs_tls_settings *settings);
 void bzs_resumption_destroy(struct bzs_resumption *resumption);
 

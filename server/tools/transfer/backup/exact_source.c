@@ -151,7 +151,7 @@ static void close_source(struct bzx_source *source) {
 
 /* ---- Opening ---- */
 
-/** Returns false with a failure unless every slot belongs to exactly one stream. */
+/** Checks that every slot belongs to exactly one stream. Otherwise sets `failure` and returns false. */
 static bool check_slots(const struct exact_source *self, struct bzx_failure *failure) {
     for (unsigned slot = 0; slot < BLITZDB_SLOTS; slot++) {
         unsigned owners = 0;

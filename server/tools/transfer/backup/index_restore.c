@@ -13,7 +13,10 @@ static void leave_out(const struct bzs_listed_index *listed, const char *reason,
     bzx_tally_skip_index(tally, listed->index.name, bzs_index_list_alias_of(listed) != NULL);
 }
 
-/** Returns the reply to FT._RESTORE, or the error of SELECT, or NULL with a failure. */
+/**
+ * Sends SELECT and FT._RESTORE for an index. Returns the reply to FT._RESTORE, or the error reply to SELECT.
+ * If there is no reply, sets `failure` and returns NULL.
+ */
 static struct bzt_reply *send_index(struct bzt_client *client, const struct bzs_listed_index *listed,
                                     bool keeps_existing, struct bzx_failure *failure) {
     const struct bzt_slice argv[] = {

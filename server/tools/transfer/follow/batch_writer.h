@@ -23,7 +23,10 @@ struct bzx_destination {
     unsigned group, keyspace;
 };
 
-/** Returns NULL if memory ran out. All arguments are borrowed. `line` is cleared before a message. */
+/**
+ * Creates a writer, which borrows all arguments. Returns NULL if memory ran out. The writer erases the
+ * progress line `line` before it prints a message.
+ */
 struct bzx_writer *bzx_writer_create(struct bzx_deployment *deployment, struct bzx_tally *tally,
                                      struct progress_line *line, struct bzx_failure *failure);
 void bzx_writer_destroy(struct bzx_writer *writer);

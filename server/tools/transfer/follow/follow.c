@@ -59,7 +59,10 @@ static bool admit_target(struct bzx_work *work, bool *is_unfinished_out) {
     return true;
 }
 
-/* Waits until the source has no migrating slots. Returns NULL with a failure if the run is interrupted. */
+/*
+ * Retries until the source's topology can be read, which requires that no slot is migrating. If the run is
+ * interrupted, sets `work->failure` and returns NULL.
+ */
 static struct bzx_topology *discover_again(struct bzx_work *work) {
     bool has_noticed_signal = false;
     for (bool has_explained = false; !bzt_interrupt_wait(DISCOVERY_PAUSE_MS); has_explained = true) {

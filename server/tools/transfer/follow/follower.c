@@ -20,7 +20,7 @@ enum {
     PROBE_PERIOD_MS = 250,
     TOPOLOGY_PERIOD_MS = 3000,
     CAUGHT_UP_MS = 500,       /* the lag below which the import has caught up */
-    BEHIND_MS = 5000,         /* the lag above which it has fallen behind again */
+    BEHIND_MS = 5000,         /* the lag above which the import has fallen behind again */
     LATE_WRITE_MS = 100,      /* how long the streams are watched for writes after the import has ended */
     LATE_DELETIONS_MAX = 100, /* how many of the deletions among those writes are looked up in the target */
 };

@@ -130,7 +130,7 @@ struct building {
     struct bzx_destination to;
 };
 
-/* It is a ::bzx_command_fn. The key does not exist yet, so DEL is dropped. */
+/* Passes a command to the writer, as a ::bzx_command_fn. The key does not exist yet, so DEL is dropped. */
 static bool add_command(void *user, const struct bzs_slice words[], size_t count) {
     const struct building *building = user;
     return bzs_slice_is(words[0], "DEL") || bzx_writer_add(building->writer, building->to, words, count);

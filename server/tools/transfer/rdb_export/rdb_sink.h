@@ -17,7 +17,7 @@ struct bzx_rdb_sink_options {
      * written.
      */
     bool may_repeat_keys;
-    struct bzx_progress *progress; /**< its line is cleared before a message */
+    struct bzx_progress *progress; /**< The sink erases this progress line before it prints a message. */
 };
 
 struct bzx_sink *bzx_rdb_sink_open(const struct bzx_rdb_sink_options *options, struct bzx_tally *tally,

@@ -20,7 +20,7 @@ struct bzx_cluster_nodes {
 };
 
 /**
- * Returns NULL if the text is malformed or memory ran out.
+ * Parses the reply to CLUSTER NODES. Returns NULL if the text is malformed or memory ran out.
  * @param prefers_hostnames use the hostname of a node that announces one, because certificates are issued for
  * hostnames
  */

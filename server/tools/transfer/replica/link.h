@@ -57,7 +57,7 @@ struct bzx_link_status {
 struct bzx_link;
 
 /**
- * Connects to the master of a shard and starts the thread. Returns NULL with a failure. The
+ * Connects to the master of a shard and starts the thread. On an error, sets `failure` and returns NULL. The
  * master's refusal of PSYNC is reported by bzx_link_next(). The topology must outlive the link.
  * @param resume NULL asks for a full sync. Otherwise the stream continues there if the master still can.
  */

@@ -23,7 +23,10 @@ enum bzx_record_kind {
 
 struct bzx_receiver;
 
-/** Connects and starts the thread. Returns NULL with a failure. The spool must outlive the receiver. */
+/**
+ * Connects and starts the thread. On an error, sets `failure` and returns NULL. The spool must outlive the
+ * receiver.
+ */
 struct bzx_receiver *bzx_receiver_start(const struct bzx_topology *topology, size_t shard,
                                         const struct bzx_link_position *resume, struct bzx_spool *spool,
                                         struct bzx_failure *failure);

@@ -15,8 +15,8 @@ struct bzx_address {
 };
 
 /**
- * Returns false if the port is invalid or the host is too long. An empty host means the host of the user's
- * URL.
+ * Sets the host and the port. Returns false if the port is invalid or the host is too long. An empty host
+ * means the host of the user's URL.
  */
 bool bzx_address_set(struct bzx_address *address, struct bzs_slice host, struct bzs_slice port);
 
@@ -26,7 +26,7 @@ struct bzx_servers {
     size_t count, capacity;
 };
 
-/** Returns false if memory ran out. */
+/** Appends a copy of the address to the list. Returns false if memory ran out. */
 bool bzx_servers_add(struct bzx_servers *servers, const struct bzx_address *address);
 
 /** Connects with the login, the TLS settings and the timeouts of `login`. Returns NULL with an error. */

@@ -20,7 +20,7 @@ enum bzx_spool_step {
     BZX_SPOOL_FAILED, /**< reading failed, or the writer has ended and all its records were taken */
 };
 
-/** Returns NULL with a failure. */
+/** Creates an empty spool. On an error, sets `failure` and returns NULL. */
 struct bzx_spool *bzx_spool_create(size_t memory_bytes, struct bzx_failure *failure);
 void bzx_spool_destroy(struct bzx_spool *spool);
 

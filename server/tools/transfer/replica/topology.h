@@ -68,7 +68,7 @@ struct bzt_client *bzx_topology_connect(const struct bzx_topology *topology, siz
 /** Returns how long a master may be silent: the read timeout of the endpoint, or else one minute. */
 unsigned bzx_topology_timeout_ms(const struct bzx_topology *topology);
 
-/** Returns false with a failure if the source is known not to serve PSYNC. */
+/** Sets `failure` and returns false if the source is known not to serve PSYNC. */
 bool bzx_topology_can_be_followed(const struct bzx_topology *topology, struct bzx_failure *failure);
 
 /** Fails because slots of a master have moved. Always returns false. */

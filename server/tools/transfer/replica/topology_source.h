@@ -12,7 +12,10 @@
 #include "entry_source.h"
 #include "replica/topology.h"
 
-/** Returns NULL with a failure. The source destroys the topology, also if it cannot be created. */
+/**
+ * Creates a source that reads all shards of a topology. On an error, sets `failure` and returns NULL. This
+ * function takes ownership of the topology in either case.
+ */
 struct bzx_source *bzx_topology_source(struct bzx_topology *topology, struct bzx_choice choice,
                                        struct bzx_tally *tally, struct bzx_failure *failure);
 

@@ -71,7 +71,7 @@ struct bzt_reply *bzx_deployment_follower_info(const struct bzx_deployment *depl
     if (member >= visit.group.count || strcmp(visit.group.members[member].role, "leader") == 0)
         return NULL;
     struct bzt_endpoint endpoint =
-        *deployment->endpoint; /* It borrows all texts but the host and the port. */
+        *deployment->endpoint; /* The copy borrows all strings except the host and the port. */
     endpoint.host = strdup(endpoint.host);
     endpoint.port = endpoint.socket = NULL;
     visit.endpoint = &endpoint;

@@ -22,9 +22,9 @@ enum { BZX_GROUPS_MAX = 64 };
 struct bzx_deployment;
 
 /**
- * Connects to the endpoint and reads the slot map. Returns NULL with a failure. The caller has called
- * bzt_endpoint_prepare(). The endpoint must outlive the deployment and its connections, and is pointed at
- * each member that is contacted.
+ * Connects to the endpoint and reads the slot map. On an error, sets `failure` and returns NULL. The caller
+ * has called bzt_endpoint_prepare(). The endpoint must outlive the deployment and its connections, and is
+ * pointed at each member that is contacted.
  */
 struct bzx_deployment *bzx_deployment_open(struct bzt_endpoint *endpoint, struct bzx_failure *failure);
 void bzx_deployment_close(struct bzx_deployment *deployment);
@@ -48,8 +48,8 @@ unsigned bzx_deployment_group_of(const struct bzx_deployment *deployment, const 
 const char *bzx_deployment_id(const struct bzx_deployment *deployment, unsigned group);
 
 /**
- * Opens a new connection to the leader of a group, and waits up to the connect timeout for an election.
- * Returns NULL with a failure. The caller closes the connection.
+ * Opens a new connection to the leader of a group, and waits up to the connect timeout for an election. On an
+ * error, sets `failure` and returns NULL. The caller closes the connection.
  */
 struct bzt_client *bzx_deployment_connect(struct bzx_deployment *deployment, unsigned group,
                                           struct bzx_failure *failure);

@@ -32,7 +32,7 @@ size_t bzx_masters_find(const struct bzx_masters *masters, const void *key, size
 /** Returns true if another server can take over from a master. */
 bool bzx_masters_can_fail_over(const struct bzx_masters *masters);
 
-/** Opens a new connection to a master. Returns NULL with a failure. */
+/** Opens a new connection to a master. On an error, sets `failure` and returns NULL. */
 struct bzt_client *bzx_masters_connect(struct bzx_masters *masters, size_t number,
                                        struct bzx_failure *failure);
 

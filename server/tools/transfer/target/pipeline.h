@@ -36,7 +36,7 @@ struct bzx_batch {
     char bytes[BZX_BATCH_BYTES];
 };
 
-/** The owner sets the first four members and counts `puts`. The rest begins as zeros. */
+/** The caller sets the first four fields, zeroes the others, and keeps the count in `puts`. */
 struct bzx_pipeline {
     struct bzt_client *client;
     struct bzx_tally *tally;

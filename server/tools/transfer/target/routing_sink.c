@@ -160,7 +160,10 @@ static bool resend(struct routing_sink *self) {
     return settle_routes(self);
 }
 
-/* Waits before another attempt. Returns false with a failure if there is to be none. */
+/*
+ * Waits before another attempt. Sets `failure` and returns false after a fatal error or an interrupt, or once
+ * `end_ms` has passed.
+ */
 static bool may_try_again(struct routing_sink *self, int64_t end_ms, struct bzx_failure *failure) {
     if (self->is_fatal)
         return bzx_fail(failure, self->error.exit, "%s", self->error.text);

@@ -113,7 +113,7 @@ static void close_side(struct bzx_side *side) {
     blitzdb_iterator_destroy(self->iterator);
     bzx_byte_buffer_deinit(&self->names);
     bzx_byte_buffer_deinit(&self->scratch.bytes);
-    (void)blitzdb_close(self->db); /* It was only read. */
+    (void)blitzdb_close(self->db); /* The database was only read. */
     free(self);
 }
 

@@ -238,7 +238,7 @@ static enum bzx_step scan(struct bzx_side *side, struct bzx_side_key **keys_out,
 
 /* ---- Reading ---- */
 
-/* What is asked about each key, and how the replies are taken. */
+/* The functions that send the commands for a key and read their replies. */
 struct query {
     bool (*append)(struct link *link, const struct bzx_side_key *key);
     bool (*take)(struct server_side *self, struct link *link, struct bzx_side_key *key,

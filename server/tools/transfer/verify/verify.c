@@ -105,7 +105,10 @@ static bool read_suspects(struct comparison *self, bool is_first) {
     return true;
 }
 
-/* Reports a suspect or clears it. Returns false if it needs another round. */
+/*
+ * Judges a key that differed earlier, and reports the key if it still differs. Returns false if the key has
+ * to be compared again before that can be decided.
+ */
 static bool judge(struct comparison *self, const struct suspect *suspect, bool is_last) {
     const struct bzx_side_key *key = &suspect->key;
     const struct bzx_entry entry = {

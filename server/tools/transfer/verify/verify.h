@@ -9,8 +9,8 @@
 
 /**
  * Compares `options.from` with `options.server` or `options.dir` over connections of its own, and prints each
- * difference and a summary. Returns false with the failure of the work, whose status is ::BZX_EXIT_DIFFERENT
- * if the comparison was completed and found differences.
+ * difference and a summary. On an error or a difference, sets `work->failure` and returns false. The
+ * failure's status is ::BZX_EXIT_DIFFERENT if the comparison was completed and found differences.
  */
 bool bzx_verify(struct bzx_work *work);
 
