@@ -9,7 +9,7 @@
 
 /** Checks that the handle allows a call on whole keyspaces. After BLITZDB_OK, every shard is locked. */
 blitzdb_status bzd_lock_all(const blitzdb *db);
-/** Logs and applies an ATTACH record. */
+/** Logs and applies an ATTACH record, which sets a named metadata value (store/attachment.h). */
 blitzdb_status bzd_attach(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out);
 /**
  * Ends a call that bzd_lock_all() began, and returns its status. Outside a section, it unlocks every shard.

@@ -286,7 +286,7 @@ blitzdb_status blitzdb_read_view_indexes(blitzdb_read_view *view, blitzdb_read_v
     for (const struct bzd_attachment *at = view->attachments.first; at != NULL; at = at->next) {
         struct bzd_declaration *declaration;
         status = bzd_declaration_decode(&view->core->env, &at->record, &declaration);
-        if (status == BLITZDB_INVALID) /* The attachment is something else. */
+        if (status == BLITZDB_INVALID) /* The attachment does not declare an index. */
             continue;
         if (status != BLITZDB_OK)
             return status;

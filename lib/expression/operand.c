@@ -28,8 +28,8 @@ bool bzd_operand_to_number(blitzdb_datum *value) {
 }
 
 /**
- * Prints 12 significant digits. The decimal point is always ".", even if the locale uses another character,
- * which may have several bytes.
+ * Formats a number with 12 significant digits. The decimal point is always ".", even if the locale uses
+ * another character, which may have several bytes.
  */
 static size_t format_real(double real, char text[BZD_DOUBLE_TEXT_MAX]) {
     const size_t size = (size_t)snprintf(text, BZD_DOUBLE_TEXT_MAX, "%.12g", isnan(real) ? fabs(real) : real);

@@ -64,7 +64,10 @@ static blitzdb_status make(struct target target, const struct bzd_record *record
     return status;
 }
 
-/** Gives the open read views an estimate of how many bytes a record's edits removed from a collection. */
+/**
+ * Gives the open read views an estimate of how many bytes a record's edits removed from a collection or
+ * copied.
+ */
 static __attribute__((noinline)) void tell_views(struct target target, const struct bzd_record *record,
                                                  uint64_t bytes_before, const struct bzd_value *after) {
     enum { COPIED_PER_RECORD_BYTE = 256 }; /* An edit of a few bytes may copy a page of a few KiB. */
@@ -259,7 +262,8 @@ static blitzdb_status apply_to_all(struct bzd_store *store, const struct bzd_rec
 }
 
 /**
- * Applies an ATTACH without locking. If other threads may read attachments, the caller has locked all shards.
+ * Applies an ATTACH record, which sets a named metadata value (attachment.h), without locking. If other
+ * threads may read attachments, the caller has locked all shards.
  */
 static blitzdb_status attach(struct bzd_store *store, const struct bzd_record *record) {
     struct bzd_attachment *attachment = bzd_attachment_create(store->env, record);

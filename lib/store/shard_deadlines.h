@@ -42,7 +42,8 @@ void bzd_shard_recheck_bucket(struct bzd_shard *shard, struct bzd_partition *par
  * enough. */
 bool bzd_shard_report_expired(struct bzd_shard *shard, unsigned keyspace, uint64_t hash);
 /**
- * Takes the expired key from one slot of `reported`, and returns its partition, or NULL if the slot is free.
+ * Removes a key that bzd_shard_report_expired() has recorded in `shard->reported[place]`. Returns the key's
+ * partition and sets `hash_out`, or returns NULL if that slot is empty.
  */
 struct bzd_partition *bzd_shard_take_report(struct bzd_shard *shard, unsigned place, uint32_t *hash_out);
 

@@ -45,9 +45,11 @@ struct bzd_posting_run {
     const uint32_t *leaf_end;
 };
 
-/** Returns the first run of a leaf. */
+/** Returns the first run of postings of a leaf. */
 struct bzd_posting_run bzd_leaf_first(const struct bzd_text_node *leaf);
-/** Moves to the next run of the same leaf. Returns false, and changes nothing, if there is none. */
+/**
+ * Moves to the next run of postings of the same leaf. Returns false, and changes nothing, if there is none.
+ */
 bool bzd_leaf_next(struct bzd_posting_run *run);
 /** Finds the first posting that does not sort before a key. Returns false if the leaf has none. */
 bool bzd_leaf_seek(const struct bzd_text_node *leaf, const struct bzd_posting_key *key,

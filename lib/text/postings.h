@@ -18,11 +18,11 @@
  * false if there is none. */
 bool bzd_postings_seek(const struct bzd_text_node *root, struct bzd_slice word, uint64_t posting,
                        struct bzd_posting_run *run_out);
-/** Moves to the next run, which may belong to a later word. Returns false if there is none. */
+/** Moves to the next run of postings, which may belong to a later word. Returns false if there is none. */
 bool bzd_postings_next_run(const struct bzd_text_node *root, struct bzd_posting_run *run);
-/** Moves to the first run of the next word. Returns false if there is none. */
+/** Moves to the first run of postings of the next word. Returns false if there is none. */
 bool bzd_postings_next_word(const struct bzd_text_node *root, struct bzd_posting_run *run);
-/** Returns the number of documents that contain a word, given the word's first run. */
+/** Returns the number of documents that contain a word, given the word's first run of postings. */
 uint64_t bzd_postings_count(const struct bzd_text_node *root, const struct bzd_posting_run *first);
 
 /**

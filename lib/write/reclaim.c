@@ -6,7 +6,7 @@
 enum {
     /*
      * The tolerance is 1/TOLERANCE_SHARE of the limit. Work begins one and a half tolerances above the limit,
-     * and the footprint may grow by one more tolerance during a pass.
+     * and the footprint may grow by one more tolerance during a compaction pass.
      */
     TOLERANCE_SHARE = 144,
     TOLERANCE_MIN = 128 * 1024,
@@ -128,16 +128,19 @@ static void free_spares(struct bzd_core *core) {
 }
 
 /**
- * Returns by how much the footprint may grow during a pass. Any amount by which it already exceeds the
- * ceiling is deducted. Otherwise each of a series of passes that gain little would raise the footprint by one
- * tolerance.
+ * Returns by how much the footprint may grow during a compaction pass. Any amount by which it already exceeds
+ * the ceiling is deducted. Otherwise each of a series of passes that gain little would raise the footprint by
+ * one tolerance.
  */
 static uint64_t credit_of(const struct bzd_core *core, uint64_t scale) {
     uint64_t excess = minus(footprint_of(core), ceiling_of(core->reclaim.limit_bytes));
     return larger(minus(tolerance_of(scale), excess), step_of(scale) / 2);
 }
 
-/** Measures the overhead, and begins a pass if that would gain enough. */
+/**
+ * Measures the overhead, which is the unused memory that compaction cannot free. Begins a compaction pass if
+ * that would free enough memory.
+ */
 static void plan(struct bzd_core *core) {
     struct bzd_reclaim *reclaim = &core->reclaim;
     struct bzd_store *store = &core->store;
@@ -207,7 +210,10 @@ static bool follow_limit(struct bzd_core *core) {
     return limit > BZD_RECLAIM_LIMIT_MIN;
 }
 
-/** Raises the threshold, so that the footprint may grow by one step before the next pass is planned. */
+/**
+ * Raises the threshold, so that the footprint may grow by one step before the next compaction pass is
+ * planned.
+ */
 static void rest(struct bzd_core *core, uint64_t demand) {
     uint64_t footprint = footprint_of(core) + demand;
     core->reclaim.threshold_bytes =
@@ -261,7 +267,7 @@ static bool work_for_upkeep(struct bzd_core *core) {
         return false;
     if (discard_idle(core) > 0 || bzd_heap_free_oldest_spare(&core->store.heap))
         return true;
-    /* A pass is repeated only after the footprint has grown, or after data has been removed. */
+    /* A compaction pass is repeated only after the footprint has grown, or after data has been removed. */
     if (footprint > reclaim->threshold_bytes && reclaim->has_passed)
         rest(core, 0);
     if (footprint <= reclaim->threshold_bytes &&
@@ -273,7 +279,10 @@ static bool work_for_upkeep(struct bzd_core *core) {
     return reclaim->pass.is_passing;
 }
 
-/** Returns true if compression has converted much of the data, and has left slack that is worth a pass. */
+/**
+ * Returns true if compression has converted much of the data, and has left slack that is worth a compaction
+ * pass.
+ */
 static bool has_slack_from_compression(const struct bzd_core *core) {
     const uint64_t claimed = bzd_store_claimed_bytes(&core->store);
     return load(&core->store.dictionaries.work_done) > larger(claimed, BZD_RECLAIM_LIMIT_MIN) &&

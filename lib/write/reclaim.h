@@ -52,7 +52,10 @@ void bzd_reclaim_note_growth(struct bzd_core *core, uint64_t bytes);
  * lock.
  */
 bool bzd_reclaim_round(struct bzd_core *core);
-/** Lowers the overhead if the slack has shrunk since it was measured. It takes no lock. */
+/**
+ * Lowers the estimate of the memory that compaction cannot free, if the unused memory has shrunk since it was
+ * measured. This function takes no lock.
+ */
 void bzd_reclaim_review_overhead(struct bzd_core *core, uint64_t limit);
 
 #endif

@@ -14,7 +14,10 @@
 
 #include "raft/consensus/member_state.h"
 
-/** On the leader: allows format 7 of the database log only if every other member can apply that format. */
+/**
+ * On the leader: allows or forbids format 7 of the database log, depending on the versions that the other
+ * members have reported.
+ */
 void bzs_upgrade_choose_format(struct bzs_member *member);
 /**
  * On the leader: upgrades the group's format if its database has logged format 7. Call before submitting an

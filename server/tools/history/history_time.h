@@ -23,7 +23,7 @@ bool history_duration_read(const char *text, int64_t *duration_ms_out);
  */
 bool history_time_read(const char *text, int64_t now_ms, int64_t *time_ms_out);
 
-/** Prints a time as ISO 8601 in UTC with milliseconds. The time 0 is printed as unknown. */
+/** Formats a time as ISO 8601 in UTC with milliseconds. The time 0 becomes "an unknown time". */
 struct history_time_text history_time_print(int64_t time_ms);
 
 #endif
