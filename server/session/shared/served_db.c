@@ -2,8 +2,6 @@
 
 #include <stdlib.h>
 
-#include "session/shared/large_change.h"
-
 static pthread_mutex_t registry_mutex = PTHREAD_MUTEX_INITIALIZER;
 static struct bzs_link registry = {&registry, &registry};
 
@@ -42,9 +40,10 @@ static blitzdb_status release_callback(struct bzs_served_db *served) {
     return status;
 }
 
-blitzdb_status bzs_served_db_watch_large_changes(struct bzs_served_db *served, blitzdb *db) {
+blitzdb_status bzs_served_db_watch_large_changes(struct bzs_served_db *served, blitzdb *db,
+                                                 blitzdb_large_change_fn callback) {
     served->has_callback = true;
-    return blitzdb_watch_large_changes(db, bzs_large_change_answer, NULL);
+    return blitzdb_watch_large_changes(db, callback, NULL);
 }
 
 struct bzs_served_db *bzs_served_db_acquire(blitzdb *host_db) {

@@ -35,6 +35,7 @@ struct bzs_served_db *bzs_served_db_acquire(blitzdb *host_db);
 void bzs_served_db_release(struct bzs_served_db *served);
 
 /** Sets the large-change callback of the database. It stays set until the last reference is released. */
-blitzdb_status bzs_served_db_watch_large_changes(struct bzs_served_db *served, blitzdb *db);
+blitzdb_status bzs_served_db_watch_large_changes(struct bzs_served_db *served, blitzdb *db,
+                                                 blitzdb_large_change_fn callback);
 
 #endif

@@ -14,6 +14,7 @@
 #include "session/shared/deferred.h"
 #include "session/shared/events.h"
 #include "session/shared/group_users.h"
+#include "session/shared/large_change.h"
 #include "session/shared/offloaded_scripts.h"
 #include "session/shared/replication.h"
 #include "session/shared/sentinel.h"
@@ -320,7 +321,7 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
     if (status == BLITZDB_OK && watches_keys(config))
         status = blitzdb_watch_keys(db, bzs_events_of_library, server);
     if (status == BLITZDB_OK)
-        status = bzs_served_db_watch_large_changes(server->served, db);
+        status = bzs_served_db_watch_large_changes(server->served, db, bzs_large_change_answer);
     if (status == BLITZDB_OK) {
         start_history(server, db);
         server->db = db;
