@@ -28,7 +28,8 @@ enum bzd_name_kind bzd_name_index_choose_kind(size_t name_size, bool is_tied, bo
     return name_size <= (is_new ? SHORT_NAME_MAX : CHANGING_NAME_MAX) ? BZD_NAME_COPY : BZD_NAME_ADDRESS;
 }
 
-/** Returns the kind of item that the member at a place of the ordered tree has at least. */
+/** Returns the kind of a member's item, judging only from the ordered tree. It may report a copy as absent.
+ */
 static inline enum bzd_name_kind known_kind(const struct bzd_place *place) {
     if (bzd_page_sizes(place->page)[place->index] == BZD_BLOB_MARK)
         return BZD_NAME_ADDRESS;
@@ -209,8 +210,10 @@ blitzdb_status bzd_name_index_prepare_insert(struct bzd_tree *trees, const struc
     return bzd_name_index_put(trees, next, (struct bzd_index_item_format){.kind = BZD_NAME_COPY}, &found);
 }
 
-/* The page can be changed in place. Another set that could still read it would also own the blob, which would
- * then not have moved. */
+/*
+ * This writes to a page of the index even if that page is shared. That is safe, because another set that
+ * could still read the page would also own the blob, and a shared blob does not move.
+ */
 void bzd_name_index_blob_moved(const struct bzd_tree *trees, uintptr_t old_address, struct bzd_slice item) {
     const struct bzd_slice name = member_of(item).name;
     struct bzd_found found;
@@ -221,12 +224,31 @@ void bzd_name_index_blob_moved(const struct bzd_tree *trees, uintptr_t old_addre
                    sizeof name.data);
 }
 
+/* For a tenth of the members, scanning the index is faster than looking each up. A scan needs memory. */
+enum { SCANNED_SHARE = 10, COPIED_SHARE = 4 * SCANNED_SHARE };
+
+/** Returns true if `count` is more than a few, and at least one in `share` of the members. */
+static bool is_large_share(const struct bzd_tree *trees, uint64_t count, unsigned share) {
+    enum { FEW = 64 };
+    return count > FEW && count * share >= bzd_tree_count(trees->home.heap, trees[MEMBERS].root);
+}
+
+bool bzd_name_index_owns_range(const struct bzd_tree *trees, uint64_t rank, uint64_t count) {
+    struct bzd_place place;
+    struct bzd_found found;
+    if (is_large_share(trees, count, COPIED_SHARE))
+        return false;
+    for (bzd_place_at_rank(&place, &trees[MEMBERS], rank); count > 0; count--) {
+        if (bzd_place_is_shared(enter_page(trees, member_of(bzd_place_item(&place)).name, &found)))
+            return false;
+        (void)bzd_place_step(&place, false);
+    }
+    return true;
+}
+
 blitzdb_status bzd_name_index_cut(struct bzd_tree *trees, struct bzd_place *place, uint64_t rank,
                                   uint64_t count) {
-    /* For a tenth of the members, scanning the index is faster than looking each up. */
-    enum { SCANNED_SHARE = 10 };
-    if (count > BZD_NAME_INDEX_FEW &&
-        count >= bzd_tree_count(place->heap, trees[MEMBERS].root) / SCANNED_SHARE) {
+    if (is_large_share(trees, count, SCANNED_SHARE)) {
         struct member_range range = {.previous = previous_member(place)};
         bzd_place_at_rank(place, &trees[MEMBERS], rank + count - 1);
         range.last = member_of(bzd_place_item(place));

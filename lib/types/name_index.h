@@ -6,8 +6,9 @@
  * A sorted set has this index once it has had more than 128 members. A scan visits the index in the order of
  * the hashes, so each item must identify its member without knowing the name. The score is enough for the
  * first member with that score. The item of every other member also needs the name. A short name is copied. A
- * member with a longer name is put into a blob instead, and the item holds the address of its name. Such a
- * name is copied only if its member was already in a page when the index came to need the name.
+ * member with a longer name is put into a blob instead, and the item holds the address of its name.
+ * bzd_name_index_choose_kind() has the limits. A member that is already in a page when it gets a tie stays
+ * there, and its name is copied.
  *
  * Every member in a blob has an item with an address. The ordered tree owns the blob, so whoever reads the
  * index must own both trees, and an item must not be decoded after its member has been removed.
@@ -23,9 +24,6 @@
 
 #include "types/load.h"
 #include "types/sorted_set_items.h"
-
-/** bzd_name_index_cut() looks up each member if it removes at most this many. */
-enum { BZD_NAME_INDEX_FEW = 64 };
 
 /** How an index item identifies its member. */
 enum bzd_name_kind { BZD_NAME_ABSENT, BZD_NAME_COPY, BZD_NAME_ADDRESS };
@@ -76,6 +74,12 @@ void bzd_name_index_blob_moved(const struct bzd_tree *trees, uintptr_t old_addre
  * gone. */
 blitzdb_status bzd_name_index_cut(struct bzd_tree *trees, struct bzd_place *place, uint64_t rank,
                                   uint64_t count);
+/**
+ * Returns true if bzd_name_index_cut() needs no memory for these ranks, because the pages that it would
+ * change are not shared. For a large share of the members it returns false, because copying the pages is then
+ * faster than checking them.
+ */
+bool bzd_name_index_owns_range(const struct bzd_tree *trees, uint64_t rank, uint64_t count);
 
 /** Builds the index. Lack of memory is harmless, because searches only take longer until the next attempt. */
 void bzd_name_index_build(struct bzd_tree *trees);

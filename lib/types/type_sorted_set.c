@@ -163,8 +163,8 @@ static struct bzd_index_item_format kept_format(const struct bzd_found *found, b
 
 /**
  * Adds a member or changes its score. It adds the new item before it removes the old one, because only adding
- * can fail. With `old_item_out`, the old item stays, and the index item does not shrink, so that the change
- * can be undone without memory.
+ * can fail. With `old_item_out`, the old item and its blob stay, and the index item does not shrink, so that
+ * the change can be undone without memory.
  */
 static blitzdb_status put(struct bzd_tree *trees, struct member member, struct bzd_found *found,
                           struct bzd_bookmark *old_item_out) {
@@ -248,16 +248,7 @@ static blitzdb_status cut(struct bzd_tree *trees, uint64_t rank, uint64_t count)
 }
 
 bool bzd_sorted_set_owns_names(const struct bzd_tree *trees, uint64_t rank, uint64_t count) {
-    struct bzd_place place;
-    struct bzd_found found;
-    if (trees[NAME_INDEX].root == 0 || count > BZD_NAME_INDEX_FEW)
-        return trees[NAME_INDEX].root == 0;
-    for (bzd_place_at_rank(&place, &trees[MEMBERS], rank); count > 0; count--) {
-        if (bzd_name_index_find_item(trees, &place, &found) && bzd_place_is_shared(&found.places[NAME_INDEX]))
-            return false;
-        (void)bzd_place_step(&place, false);
-    }
-    return true;
+    return trees[NAME_INDEX].root == 0 || bzd_name_index_owns_range(trees, rank, count);
 }
 
 static void index_if_large(struct bzd_tree *trees) {

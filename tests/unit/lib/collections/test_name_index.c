@@ -237,6 +237,31 @@ Test(name_index, of_a_copy_outlives_the_original) {
     bzd_value_release(&copy);
 }
 
+/* While a copy shares the pages, the removal needs memory, and changes nothing without it. */
+Test(name_index, removes_a_hundred_members_in_place_unless_pages_are_shared) {
+    enum { COUNT = 5000, REMOVED = 100 };
+    const blitzdb_range range = {sizeof range, .limit = REMOVED};
+    for (unsigned i = 0; i < COUNT; i++)
+        OK(blitzdb_sorted_set_add(db, T("k"), &i, sizeof i, i));
+    struct bzd_value value = value_of("k");
+    bzd_value_retain(&value);
+    for (unsigned i = 0; i < 2 * REMOVED; i += 10) /* This unshares the first pages of the ordered tree. */
+        OK(blitzdb_sorted_set_add(db, T("k"), &i, sizeof i, i + 0.5));
+    refuses_later_blocks = true;
+    refused_block = 1;
+
+    cr_assert_eq(blitzdb_collection_take(db, T("k"), SORTED, &range, NULL, NULL, NULL), BLITZDB_NO_MEMORY);
+    bzd_value_release(&value);
+    bzd_heap_collect_bytes(&db->core->store.heap, UINT64_MAX);
+    value = value_of("k");
+    expect_exact_index(&value);
+    OK(blitzdb_collection_take(db, T("k"), SORTED, &range, NULL, NULL, NULL));
+
+    value = value_of("k");
+    expect_exact_index(&value);
+    cr_assert_eq(bzd_value_count(&value), COUNT - REMOVED);
+}
+
 Test(name_index, is_freed_with_the_last_member) {
     for (unsigned i = 0; i < NAMES; i++)
         model[i] = make_name(texts[i], 100, i, 0);
