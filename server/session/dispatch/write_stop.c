@@ -22,15 +22,6 @@ bool bzs_write_stop_refuses_change(struct bzs_call *call) {
     return is_refused;
 }
 
-/** Refuses a write to a complete replica before the write is queued or blocks. */
-static bool replica_refuses(struct bzs_call *call) {
-    bool is_refused =
-        (call->command->flags & BZS_WRITE) != 0 && blitzdb_changes_position(call->server->db) != 0;
-    if (is_refused)
-        bzs_reply_error(call->reply, "READONLY You can't write against a read only replica.");
-    return is_refused;
-}
-
 static bool host_refuses(struct bzs_call *call) {
     const struct bzs_command *command = call->command;
     bool changes = (command->flags & BZS_WRITE) != 0 || (command->traits & BZS_ADMINISTERS) != 0;
@@ -44,7 +35,7 @@ static bool host_refuses(struct bzs_call *call) {
 }
 
 bool bzs_write_stop_refuses_now(struct bzs_call *call) {
-    if (call->server->is_guest && (host_refuses(call) || replica_refuses(call)))
+    if (call->server->is_guest && host_refuses(call))
         return true;
     if (call->server->is_read_only) { /* a transaction never gets as far as EXEC */
         bool writes = (call->command->flags & BZS_WRITE) != 0;

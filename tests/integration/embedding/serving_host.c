@@ -340,10 +340,8 @@ static void test_scripts_read_a_replica(void) {
     client = connect_to(server);
     ask("EVAL return(redis.call('set','k',1)) 0", HAS_LUA ? "READONLY" : "ERR");
     ask("EVAL return(redis.call('get','k')) 0", HAS_LUA ? "copied" : "ERR");
-    ask("FT.CREATE i SCHEMA a TAG", "READONLY");
-    ask("MULTI", "OK");
     ask("SET k 1", "READONLY");
-    ask("EXEC", "EXECABORT");
+    ask("GETEX k", "copied"); /* A write command that changes nothing still runs. */
     check(blitzdb_replica_promote(replica), "promote");
     ask("SET k 1", "OK");
     end();
