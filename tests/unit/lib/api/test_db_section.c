@@ -412,6 +412,9 @@ Test(db_watch, whole_keyspaces) {
     cr_assert_eq(blitzdb_swap_keyspaces(db, 0, 1), BLITZDB_OK);
     cr_assert(changed(watched));
     cr_assert_not(changed(other));
+    other = watch(second, "k");
+    cr_assert_eq(blitzdb_swap_keyspaces(db, 1, 2), BLITZDB_OK);
+    cr_assert(changed(other));
 }
 
 /* Many watches of many keys in one shard, and several of one key. */
