@@ -4,7 +4,7 @@
  *
  * These functions are in a separate library, libblitzdb-serve. blitzdb.h does not include this header.
  *
- * A server replaces the callback of blitzdb_watch_large_changes(), and clears it when it stops.
+ * A server replaces the callback of blitzdb_watch_large_changes(), and the last one to stop clears it.
  *
  * @snippet serve.c serve
  *

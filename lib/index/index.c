@@ -269,9 +269,8 @@ static bool restore_value(void *user, struct bzd_slice bytes) {
 }
 
 /**
- * Updates the pairs of a JSON field. An unchanged value may share its pair with a removed value, so the
- * unchanged values are then searched for the removed codes. If there are too many of those, all values are
- * added again.
+ * Updates the pairs of a JSON field. An unchanged value may share its pair with a removed value, so the new
+ * document is searched for the removed codes. If there are too many of those, all values are added again.
  */
 static void update_json_field(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned number,
                               const uint8_t *before, const uint8_t *after, const uint8_t *address) {

@@ -138,8 +138,8 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
 
 /**
  * Moves to the item whose blob contains the address `bound->bytes.data`, without reading the other blobs of
- * its page. That must be the last item before the bound. Returns false if it is not in the tree, which must
- * not be empty.
+ * its page. The wanted item must be the last one before the bound, and the tree must not be empty. Returns
+ * false if there is no such item.
  */
 bool bzd_place_at_blob(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound);
 

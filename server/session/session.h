@@ -70,10 +70,11 @@ struct bzs_session {
     int64_t created_ms; /**< on the clock of the worker's `tick_ms` */
 
     /* Changed by commands, only in the thread of the worker */
-    blitzdb *db;                      /**< the keyspace's handle, with the session's durability */
-    struct bzs_multi *multi;          /**< what MULTI has queued and WATCH watches; NULL: nothing */
-    uint64_t wrote_up_to;             /**< the end of the log after its last write */
-    uint64_t published_up_to;         /**< No later action of the commit queue is from this session. */
+    blitzdb *db;             /**< the keyspace's handle, with the session's durability */
+    struct bzs_multi *multi; /**< what MULTI has queued and WATCH watches; NULL: nothing */
+    uint64_t wrote_up_to;    /**< the end of the log after its last write */
+    /** No action after this count of `actions_queued` is from this session. UINT64_MAX means unknown. */
+    uint64_t published_up_to;
     int64_t unauthenticated_since_ms; /**< when the session became unauthenticated, by `tick_ms` */
     struct bzs_suspension suspension;
     /**

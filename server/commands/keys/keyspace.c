@@ -72,7 +72,7 @@ static blitzdb_status note_flush(const struct bzs_call *call) {
  */
 static blitzdb_status flush_with_indexes(struct bzs_call *call, const void *user) {
     const uint32_t flags = *(const uint32_t *)user;
-    if (call->session->worker->replay_ms != 0)
+    if (call->session->worker->replay_ms != 0) /* IMPORT itself has restarted any migration. */
         return blitzdb_flush(call->db, flags);
     blitzdb_status status = note_flush(call);
     if (status == BLITZDB_OK)

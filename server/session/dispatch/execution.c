@@ -107,6 +107,7 @@ void bzs_execution_log(struct bzs_execution *execution, int level, struct bzs_sl
 static void serve(struct bzs_server *server, const struct bzs_action *action) {
     static const struct bzs_command one_write = {.flags = BZS_WRITE, .keys = {{BZS_RW, .first = 1}}};
     const struct bzs_slice argv[] = {{NULL, 0}, action->parts[0]};
+    /* During a shutdown, an element that is popped for a blocked client could no longer be delivered. */
     if (!bzs_job_pool_is_stopping(&server->jobs, BZS_JOB_SCRIPT))
         bzs_wake_after_command(server, &one_write, argv, 2);
 }
