@@ -133,6 +133,18 @@ bool bzs_connection_wants_input(const struct bzs_connection *connection) {
            !(bzs_connection_is_held(connection) && bzs_connection_is_paused(connection));
 }
 
+bool bzs_connection_has_backlog(const struct bzs_connection *connection) {
+    enum { READ_AHEAD_SIZE = 256 * 1024 };
+    /* A client that does not take its replies may be waiting to send the rest of its pipeline. */
+    if (bzs_input_size(&connection->input) < READ_AHEAD_SIZE || bzs_connection_sendable(connection) > 0 ||
+        connection->stream.has_unsent)
+        return false;
+    /* The end of the input cancels an open-ended wait, so the input must be read meanwhile. */
+    if (bzs_session_is_waiting(&connection->session))
+        return !bzs_session_wait_is_open_ended(&connection->session);
+    return connection->commands_left && !bzs_connection_is_paused(connection);
+}
+
 void bzs_connection_hold(struct bzs_connection *connection, uint64_t log_position) {
     if (!bzs_connection_is_held(connection)) {
         connection->held_first = (struct bzs_held){connection->iteration_begin, log_position};

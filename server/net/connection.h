@@ -139,6 +139,12 @@ bool bzs_connection_is_paused(const struct bzs_connection *connection);
  */
 bool bzs_connection_wants_input(const struct bzs_connection *connection);
 
+/**
+ * Returns true if the client sends commands faster than they run. The loop then stops reading until they have
+ * caught up, so that the whole pipeline does not end up in memory.
+ */
+bool bzs_connection_has_backlog(const struct bzs_connection *connection);
+
 /** Updates the statistics that CLIENT LIST shows. Sizes above 4 GiB are shown as 4 GiB. */
 void bzs_connection_update_stats(struct bzs_connection *connection);
 

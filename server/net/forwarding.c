@@ -156,7 +156,7 @@ static void serve_tunnels(struct bzs_loop *loop, struct bzs_tunnel_link *link) {
     link->overtaking_bytes = 0;
     while (!bzs_link_is_alone(&link->ready)) {
         struct bzs_tunnel *tunnel = BZS_LINK_OWNER(link->ready.next, struct bzs_tunnel, place);
-        bool has_input = !link->is_outgoing && bzs_reply_pending(&tunnel->commands) > 0;
+        bool has_input = !link->is_outgoing && bzs_tunnel_leader_has_input(tunnel);
         bzs_link_append(&link->tunnels, &tunnel->place);
         bzs_receive_event(loop, tunnel->connection, has_input ? EPOLLIN : EPOLLOUT);
     }

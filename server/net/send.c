@@ -138,8 +138,8 @@ static void close_connection(struct bzs_loop *loop, struct bzs_connection *conne
 
 static void update_interest(struct bzs_loop *loop, struct bzs_connection *connection) {
     bool has_output = bzs_connection_sendable(connection) > 0 || connection->stream.has_unsent;
-    uint32_t interest =
-        (bzs_connection_wants_input(connection) ? EPOLLIN : 0u) | (has_output ? EPOLLOUT : 0u);
+    bool reads = bzs_connection_wants_input(connection) && !bzs_connection_has_backlog(connection);
+    uint32_t interest = (reads ? EPOLLIN : 0u) | (has_output ? EPOLLOUT : 0u);
     if (interest == connection->stream.interest)
         return;
     /* Epoll reports a reset even without any interest, and would otherwise repeat that in every iteration. */

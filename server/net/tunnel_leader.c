@@ -280,6 +280,10 @@ static bool has_answered_all(const struct bzs_tunnel *tunnel) {
            !bzs_session_is_over(&connection->session);
 }
 
+bool bzs_tunnel_leader_has_input(const struct bzs_tunnel *tunnel) {
+    return bzs_reply_pending(&tunnel->commands) > 0 && !bzs_connection_has_backlog(tunnel->connection);
+}
+
 void bzs_tunnel_leader_finish(struct bzs_tunnel *tunnel) {
     struct bzs_connection *connection = tunnel->connection;
     struct bzs_session *session = &connection->session;
@@ -291,7 +295,7 @@ void bzs_tunnel_leader_finish(struct bzs_tunnel *tunnel) {
         tunnel->phase = BZS_TUNNEL_IS_PAUSED;
     }
     bool may_send = tunnel->credit > 0 && tunnel->phase != BZS_TUNNEL_IS_PAUSED;
-    if ((bzs_reply_pending(&tunnel->commands) > 0 && bzs_connection_wants_input(connection)) ||
+    if ((bzs_tunnel_leader_has_input(tunnel) && bzs_connection_wants_input(connection)) ||
         (may_send && bzs_connection_sendable(connection) > 0))
         bzs_tunnel_schedule(tunnel);
 }

@@ -20,4 +20,7 @@ void bzs_tunnel_leader_finish(struct bzs_tunnel *tunnel);
 /** Detaches a tunnel whose other end is gone, and closes its connection in this iteration. */
 void bzs_tunnel_leader_lose(struct bzs_tunnel *tunnel);
 
+/** Returns true if commands have arrived in the tunnel, and its connection has room for them. */
+bool bzs_tunnel_leader_has_input(const struct bzs_tunnel *tunnel);
+
 #endif

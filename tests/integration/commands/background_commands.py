@@ -456,6 +456,16 @@ def near_list_matches(stage):
     same([client.read() for client in waiting], [[0, 1, last], [1, last], [last, 1], [1, last]])
 
 
+def pipeline_above_the_input_limit(stage):
+    """The server reads only a little ahead of an offloaded command, so a fast sender is not dropped."""
+    for _ in range(10):
+        stage.own.ask("RPUSH", "list", *LONG)
+    client, count = stage.client("CONFIG SET client-query-buffer-limit 1mb"), 50
+    client.connection.sendall((encode("LPOS", "list", "x") + encode("EXISTS", "k" * 200000)) * count)
+    same(read(client, 2 * count), [None, 0] * count)
+    stage.run("CONFIG SET client-query-buffer-limit 1gb")
+
+
 def limited_intersections(stage):
     """Counting up to a limit needs no pool thread if common members are frequent."""
     for key in ("set", "twin"):
@@ -539,7 +549,7 @@ IN_ONE_THREAD = [
     gone_while_queued,
     little_work_on_large_keys,
     small_limits_on_large_keys,
-    near_list_matches,
+    near_list_matches, pipeline_above_the_input_limit,
     limited_intersections,
     limited_geo_searches,
     queued_at_shutdown,

@@ -367,6 +367,17 @@ def large_values_and_slow_clients(leader, follower, _):
         same(list(pool.map(pipeline, quick)), [list(range(1, 3001))] * len(quick))
 
 
+def a_pipeline_above_the_input_limit(leader, follower, _):
+    """Each LPOS is offloaded, and the leader takes only a little input meanwhile."""
+    admin, count = leader.client(), 30
+    admin.ask("RPUSH", "searched", *range(200000))
+    admin.ask("CONFIG", "SET", "client-query-buffer-limit", "1mb")
+    pipeline = [("LPOS", "searched", "x"), ("EXISTS", "k" * 200000)] * count
+    same(ask_all(tunneled(follower), pipeline), [None, 0] * count)
+    admin.ask("CONFIG", "SET", "client-query-buffer-limit", "1gb")
+    admin.ask("DEL", "searched")
+
+
 def the_leader_limits_its_clients(leader, follower, _):
     admin = leader.client()
     limit = admin.ask("CONFIG", "GET", "maxclients")[1]
@@ -398,6 +409,7 @@ def commands(options):
             the_end_of_the_input,
             a_client_that_leaves_without_reading,
             large_values_and_slow_clients,
+            a_pipeline_above_the_input_limit,
             the_leader_limits_its_clients,
         ):
             case(group.leader(), *group.followers())
