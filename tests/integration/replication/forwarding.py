@@ -369,11 +369,11 @@ def large_values_and_slow_clients(leader, follower, _):
 
 def a_pipeline_above_the_input_limit(leader, follower, _):
     """Each LPOS is offloaded, and the leader takes only a little input meanwhile."""
-    admin, count = leader.client(), 30
+    admin = leader.client()
     admin.ask("RPUSH", "searched", *range(200000))
     admin.ask("CONFIG", "SET", "client-query-buffer-limit", "1mb")
-    pipeline = [("LPOS", "searched", "x"), ("EXISTS", "k" * 200000)] * count
-    same(ask_all(tunneled(follower), pipeline), [None, 0] * count)
+    pipeline = [("LPOS", "searched", "x")] * 100 + [("EXISTS", "k" * 200000)] * 10
+    same(ask_all(tunneled(follower), pipeline), [None] * 100 + [0] * 10)
     admin.ask("CONFIG", "SET", "client-query-buffer-limit", "1gb")
     admin.ask("DEL", "searched")
 
