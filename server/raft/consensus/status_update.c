@@ -52,8 +52,9 @@ static void describe_progress(struct bzs_member *member, struct bzs_raft_peer *p
         peer->heard_ms = peer_state->heard_ms;
     } else if (member->view.leader_id != 0 || peer->heard_ms == 0) {
         peer->position = peer_state->position;
-        peer->heard_ms =
-            member->leader.heard_ms - (peer->id == member->leader.id ? 0 : peer_state->silent_ms);
+        /* Only the leader hears from other followers, so its last report holds until the next one. */
+        bool is_reported = member->view.leader_id != 0 && peer->id != member->leader.id;
+        peer->heard_ms = is_reported ? member->now_ms - peer_state->silent_ms : member->leader.heard_ms;
     }
     int64_t silent_ms = member->now_ms - peer->heard_ms;
     peer->silent_ms = silent_ms < UINT32_MAX ? (uint32_t)silent_ms : UINT32_MAX;

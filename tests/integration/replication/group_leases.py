@@ -80,10 +80,31 @@ def a_former_leader_remembers_its_followers(options):
         expect(int(first["position"]) < int(second["position"]), "wrong positions: %r" % peers)
 
 
+def a_dead_follower_never_appears_to_recover(options):
+    """A silence that fell between two reports of the leader would make the Sentinel flag `s_down` flap."""
+    with Group(options.server, election_ms=300) as group:
+        group.settle()
+        dead, observer = group.followers()
+        dead.kill()
+        longest_by_term = {}
+
+        def is_long_dead():
+            info = observer.info()
+            [line] = [value for value in info.values() if value.startswith("address=%s,role=" % dead.address)]
+            silent_ms, term = int(line.rpartition("=")[2]), info["group_term"]
+            if info["group_state"] == "follower" and silent_ms > 300:
+                expect(silent_ms >= longest_by_term.get(term, 0), "the silence fell to %d ms" % silent_ms)
+                longest_by_term[term] = silent_ms
+            return silent_ms > 1200
+
+        until(is_long_dead, "the leader has reported the silence several times", pause_max_s=0.005)
+
+
 CASES = [
     restarted_followers_keep_their_promise,
     a_suspend_ends_the_lease,
     a_former_leader_remembers_its_followers,
+    a_dead_follower_never_appears_to_recover,
 ]
 
 
