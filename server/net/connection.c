@@ -133,6 +133,11 @@ bool bzs_connection_wants_input(const struct bzs_connection *connection) {
            !(bzs_connection_is_held(connection) && bzs_connection_is_paused(connection));
 }
 
+/** Returns true if a local command waits for the leader to answer earlier commands, which may be blocked. */
+static bool awaits_leaders_replies(const struct bzs_connection *connection) {
+    return connection->session.has_tunnel && connection->tunnel->phase == BZS_TUNNEL_IS_PAUSING;
+}
+
 bool bzs_connection_has_backlog(const struct bzs_connection *connection) {
     enum { READ_AHEAD_SIZE = 256 * 1024 };
     /* A client that does not take its replies may be waiting to send the rest of its pipeline. */
@@ -141,7 +146,7 @@ bool bzs_connection_has_backlog(const struct bzs_connection *connection) {
         return false;
     /* The end of the input cancels an open-ended wait, so the input must be read meanwhile. */
     if (bzs_session_is_waiting(&connection->session))
-        return !bzs_session_wait_is_open_ended(&connection->session);
+        return !bzs_session_wait_is_open_ended(&connection->session) && !awaits_leaders_replies(connection);
     return connection->commands_left && !bzs_connection_is_paused(connection);
 }
 

@@ -320,13 +320,14 @@ def the_end_of_the_input(leader, follower, _):
     fails(client.read(), "ERR Protocol error")
     expect_closed(client)
 
-    # A client that has gone must not take a job, even if its input ended with a protocol error.
-    client = tunneled(follower)
-    client_id = block(leader, client, "BLPOP", "abandoned", 0)
-    client.connection.sendall(b"*1\r\n?\r\n")
-    client.connection.shutdown(socket.SHUT_WR)
-    until(lambda: not describe(leader, client_id), "the leader closes the session")
-    same(ask_all(leader.client(), [("RPUSH", "abandoned", "job"), ("LLEN", "abandoned")]), [1, 1])
+    # A client that has gone must not take a job, even after a protocol error, or with much input after a local command.
+    for rest in b"*1\r\n?\r\n", encode("INFO") + encode("EXISTS", "k" * 300000):
+        client = tunneled(follower)
+        client_id = block(leader, client, "BLPOP", "abandoned", 0)
+        client.connection.sendall(rest)
+        client.connection.shutdown(socket.SHUT_WR)
+        until(lambda: not describe(leader, client_id), "the leader closes the session")
+        same(ask_all(leader.client(), [("RPUSH", "abandoned", "job"), ("LPOP", "abandoned")]), [1, b"job"])
 
 
 def a_client_that_leaves_without_reading(leader, follower, _):
