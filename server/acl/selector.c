@@ -133,6 +133,9 @@ bool bzs_rules_cover(const struct bzs_rules *rules, struct bzs_slice prefix, uns
 
 /** Finds a command by its declared name. ACL rules use these names even after rename-command. */
 static const struct bzs_command *find_declared(struct bzs_slice name) {
+    const struct bzs_command *command = bzs_command_find_full(name);
+    if (command != NULL && bzs_slice_is(name, command->name))
+        return command;
     for (size_t i = 0; i < bzs_command_row_count(); i++)
         if (bzs_command_rows[i].name != NULL && bzs_slice_is(name, bzs_command_rows[i].name))
             return &bzs_command_rows[i];
@@ -176,7 +179,8 @@ static bool includes(struct bzs_slice name, const char *other) {
 }
 
 static bool covers(const struct bzs_rule *rule, const struct bzs_command *command) {
-    return (rule->category & command->categories) != 0 || includes(rule->text, command->name);
+    return rule->category != 0 ? (rule->category & command->categories) != 0
+                               : includes(rule->text, command->name);
 }
 
 /** Removes the earlier rules that the last rule overrides by naming the same command or its parent. */
@@ -192,10 +196,13 @@ static void drop_overridden(struct bzs_rules *rules) {
 }
 
 static void mark(struct bzs_selector *selector, const struct bzs_rule *rule) {
-    for (size_t id = 0; id < bzs_command_row_count(); id++) {
+    const size_t count = bzs_command_row_count();
+    for (size_t id = rule->command != NULL ? bzs_command_id(rule->command) : 0; id < count; id++) {
         uint64_t *word = &selector->allowed[id / 64], bit = UINT64_C(1) << id % 64;
         if (bzs_command_rows[id].name != NULL && covers(rule, &bzs_command_rows[id]))
             *word = rule->rights != 0 ? *word | bit : *word & ~bit;
+        else if (rule->category == 0)
+            break; /* The rows of a command and of its subcommands are adjacent. */
     }
 }
 

@@ -14,15 +14,14 @@ struct words {
 };
 
 static void put(struct words *words, const char *sign, const char *rest) {
-    struct bzs_reply word = {0};
-    bzs_reply_raw(&word, sign, strlen(sign));
-    bzs_reply_raw(&word, rest, strlen(rest));
+    struct bzs_reply word = {0}, *target = words->quotes ? &word : &words->text;
     bzs_reply_raw(&words->text, " ", words->needs_space);
     words->needs_space = true;
-    if (!words->quotes || word.failed) {
-        bzs_reply_take(&words->text, &word);
+    bzs_reply_raw(target, sign, strlen(sign));
+    bzs_reply_raw(target, rest, strlen(rest));
+    if (!words->quotes)
         return;
-    }
+    words->text.failed |= word.failed;
     bzs_acl_word_write(&words->text, (struct bzs_slice){word.data, word.size});
     bzs_reply_deinit(&word);
 }
