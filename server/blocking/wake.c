@@ -100,7 +100,8 @@ static struct bzs_background *claim_next(struct bzs_key_queue *queue,
         if (is_due && (background == new_client || !is_disconnected(background)) &&
             claim(background->session))
             return background;
-        if (last_unready != NULL && !queue->is_mixed)
+        /* The other clients wait for the same thing, but a new client may still have to get WRONGTYPE. */
+        if (!is_due && !queue->is_mixed && (new_client == NULL || background->type == BLITZDB_TYPE_STREAM))
             break;
         queue->examined = entry;
     }

@@ -98,6 +98,21 @@ Test(many_blocked, examines_two_consumers_of_a_single_group) {
         bzs_connection_destroy(consumers[i]);
 }
 
+Test(many_blocked, a_value_of_another_type_ends_the_scan) {
+    struct bzs_connection *first = connect_client(), *second = connect_client();
+    block(first, "BLPOP t 0\r\n");
+    block(second, "BLPOP t 0\r\n");
+    const struct bzs_key_queue *queue = first->session.background->client.entries->queue;
+
+    ask(writer, "ZADD t 1 v\r\n");
+
+    cr_assert_eq(queue->examined, &queue->entries);
+    ask(writer, "DEL t\r\nRPUSH t v w\r\n");
+    cr_assert_eq(loop->worker.blocked_count, CLIENT_COUNT);
+    bzs_connection_destroy(first);
+    bzs_connection_destroy(second);
+}
+
 Test(many_blocked, serves_a_list_client_behind_a_stream_reader) {
     struct bzs_connection *reader = connect_client(), *popper = connect_client();
     block(reader, "XREAD BLOCK 0 STREAMS t 0\r\n");
