@@ -85,7 +85,6 @@ __attribute__((noinline)) static bool is_permitted(struct bzs_call *call) {
         bzs_transaction_refuse(call, "NOAUTH Authentication required.");
         return false;
     }
-    atomic_store_explicit(&session->command, call->command, memory_order_relaxed);
     if (!bzs_rights_deny(session, call, BZS_FROM_CLIENT, error))
         return true;
     bzs_transaction_refuse(call, "%s", error);
@@ -95,6 +94,7 @@ __attribute__((noinline)) static bool is_permitted(struct bzs_call *call) {
 /** Runs all checks before a command. Returns false if the command was refused or postponed. */
 static bool may_run(struct bzs_call *call) {
     call->command = look_up(call);
+    atomic_store_explicit(&call->session->command, call->command, memory_order_relaxed);
     if (call->command == NULL)
         return false;
     if (!bzs_command_fits_arity(call->command, call->argc)) {
@@ -121,7 +121,6 @@ static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t outp
     bool is_quick = bzs_timing_batch_accepts(batch, call);
     if (!is_quick)
         bzs_account_close(session);
-    atomic_store_explicit(&session->command, call->command, memory_order_relaxed);
     if (bzs_modes_matter(call))
         bzs_modes_handle(call, bzs_offload_or_run_in_mode);
     else

@@ -61,6 +61,16 @@ def case_commandstats(server):
     expect(client.info("errorstats") == {}, "and the errors")
 
 
+def case_last_command(server):
+    """CLIENT LIST shows the command that a client sent last, even if it was queued or refused."""
+    client, observer = Client(server), Client(server)
+    number = client.ask("CLIENT", "ID")
+    for sent in ("multi", "ping", "exec", "get", "nosuch"):
+        client.ask(sent)
+        line = observer.ask("CLIENT", "LIST", "ID", number).decode()
+        expect(" cmd=%s " % ("NULL" if sent == "nosuch" else sent) in line, "after %s: %s" % (sent, line))
+
+
 def case_log_lag(program):
     """INFO tells how much of the log a power failure could take: what no sync has covered yet."""
     for fsync, least in (("always", 0), ("no", 2000)):
@@ -268,5 +278,5 @@ def case_memory(program):
         server.stop()
 
 
-ON_ONE_SERVER = [case_commandstats, case_statistics_commands]
+ON_ONE_SERVER = [case_commandstats, case_last_command, case_statistics_commands]
 ON_THEIR_OWN = [case_slowlog, case_log_lag, case_debug, case_memory]
