@@ -56,5 +56,5 @@ int main(int argc, char **argv) {
     if (intent == TOP_RUN)
         status = run(&options);
     top_options_deinit(&options);
-    return status;
+    return fflush(stdout) == 0 && !ferror(stdout) ? status : fail("cannot write to standard output");
 }

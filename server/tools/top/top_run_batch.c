@@ -67,7 +67,7 @@ static bool write_sample(const struct top_run *run) {
         top_report_json(stdout, &run->watch->now, &run->watch->rates, (double)time(NULL));
     else
         has_room = draw(run);
-    return fflush(stdout) == 0 && has_room;
+    return fflush(stdout) == 0 && !ferror(stdout) && has_room;
 }
 
 int top_run_batch(const struct top_run *run) {

@@ -125,6 +125,11 @@ def case_once(program, top):
     with stopped_at_end(ServerProcess(program)) as server:
         output, _ = run(top, 0, "-s", server.socket, "--once", "--panel", "commands", *QUICK)
         expect(output.count("blitzdb-top") == 1 and "last 0." in output and "info " in output, output)
+        with open("/dev/full", "wb") as full:
+            for arguments in (["--once"], ["-b", "--json"], ["--help"]):
+                command = [top, "-s", server.socket, *QUICK, *arguments]
+                done = subprocess.run(command, stdout=full, stderr=subprocess.PIPE, timeout=TIMEOUT_S)
+                expect(done.returncode == 1 and b"cannot write" in done.stderr, done)
     with stopped_at_end(ServerProcess(program, "--databases", "256")) as server:
         client = client_of(server)
         client.ask("SELECT", 255)
