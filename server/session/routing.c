@@ -467,13 +467,20 @@ static bool awaits_drain(struct bzs_call *call) {
     return true;
 }
 
+/** Returns true for commands such as SUBSCRIBE and UNSUBSCRIBE, and for a subscriber's RESET or QUIT. */
+static bool changes_subscriptions(const struct bzs_call *call) {
+    const unsigned traits = call->command->traits, reset_or_quit = BZS_FOR_SUBSCRIBERS | BZS_NOT_QUEUED;
+    return (traits & BZS_PUSHES) != 0 ||
+           ((traits & reset_or_quit) == reset_or_quit && (call->session->modes & BZS_MODE_SUBSCRIBED) != 0);
+}
+
 /**
  * Postpones a change of subscriptions while messages that the client may have caused await their commit, and
  * returns true then. The receivers of a message are chosen only when it is delivered.
  */
 static bool awaits_own_messages(struct bzs_call *call) {
     struct bzs_session *session = call->session;
-    if ((call->command->traits & BZS_PUSHES) == 0 || call->server->stopping)
+    if (!changes_subscriptions(call) || call->server->stopping)
         return false;
     if (session->published_up_to == UINT64_MAX)
         session->published_up_to = call->server->actions_queued;

@@ -177,6 +177,10 @@ def subscriptions_change_after_earlier_messages(group, leader, follower):
     send(client, "SET k v; PUBLISH own early; SUBSCRIBE own; SET k w; PUBLISH own late; UNSUBSCRIBE own; QUIT")
     words = [word for word in client.reader.read().split() if word.isalpha() and word != b"own"]
     equal(words, [b"subscribe", b"message", b"late", b"unsubscribe"])
+    for ending in ("MULTI; UNSUBSCRIBE own; EXEC; QUIT", "RESET; QUIT", "QUIT"):
+        client = leader.client(3)
+        send(client, "SUBSCRIBE own; SET k v; PUBLISH own last; " + ending)
+        equal((ending, client.reader.read().count(b"last")), (ending, 1))
 
 
 def keys_expire_and_are_evicted(group, leader, follower):
