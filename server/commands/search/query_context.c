@@ -51,8 +51,11 @@ bool bzs_query_succeeded(struct bzs_call *call, blitzdb_status status, const bli
     if (status == BLITZDB_FORMAT_LIMIT)
         return bzs_refuse(call, "ERR this feature is available only after every member of the group has been "
                                 "seen running 0.1.2 or later");
-    if (error == NULL ||
-        (status != BLITZDB_INVALID && status != BLITZDB_TOO_LARGE && status != BLITZDB_UNSUPPORTED))
+    /* A missing feature has its own error text. A replica refuses a write with only the text of the status.
+     */
+    const bool lacks_feature = status == BLITZDB_UNSUPPORTED && error != NULL &&
+                               strcmp(error->text, blitzdb_status_text(status)) != 0;
+    if (error == NULL || (status != BLITZDB_INVALID && status != BLITZDB_TOO_LARGE && !lacks_feature))
         return bzs_data_succeeded(call, status);
     bzs_reply_error(call->reply, "ERR %s",
                     error->text[0] != '\0' ? error->text : blitzdb_status_text(status));

@@ -341,6 +341,7 @@ static void test_scripts_read_a_replica(void) {
     ask("EVAL return(redis.call('set','k',1)) 0", HAS_LUA ? "READONLY" : "ERR");
     ask("EVAL return(redis.call('get','k')) 0", HAS_LUA ? "copied" : "ERR");
     ask("SET k 1", "READONLY");
+    ask("FT.CREATE i SCHEMA f TEXT", "READONLY");
     ask("GETEX k", "copied"); /* A write command that changes nothing still runs. */
     check(blitzdb_replica_promote(replica), "promote");
     ask("SET k 1", "OK");
