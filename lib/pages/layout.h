@@ -133,8 +133,8 @@ struct bzd_node {
     };
     uint64_t bytes; /**< the memory of all children and of the node itself */
     int64_t due_ms;
-    uint16_t capacity; /**< a power of two up to ::BZD_NODE_CHILDREN */
-    uint64_t keys[];
+    uint16_t capacity; /**< a power of two from 4 to ::BZD_NODE_CHILDREN */
+    uint64_t keys[];   /**< Unused keys are `UINT64_MAX`, because searches read them too. */
 };
 
 /** The bytes that a search reads for each child of a node: a key, a reference and a count. */

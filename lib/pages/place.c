@@ -204,15 +204,26 @@ bool bzd_place_at_bookmark(struct bzd_place *place, const struct bzd_tree *tree,
     return true;
 }
 
+/** Counts the keys below `key` among the three that follow `keys[0]` at intervals of `step`. */
+static inline size_t count_below(const uint64_t *keys, size_t step, uint64_t key) {
+    return (size_t)(keys[step] < key) + (keys[2 * step] < key) + (keys[3 * step] < key);
+}
+
 /**
- * Returns the last child whose key is below `key`, or the first child if there is none. The binary search is
- * branchless, to avoid mispredictions.
+ * Returns the last child whose key is below `key`, or the first child if there is none. The search has no
+ * branch that depends on a key or on the number of children, and most of its loads can overlap.
  */
 static inline unsigned last_below(const struct bzd_node *node, uint64_t key) {
-    unsigned slot = 0;
-    for (unsigned left = node->head.count; left > 1; left -= left / 2)
-        slot += (left / 2) & (0u - (node->keys[slot + left / 2] < key));
-    return slot;
+    _Static_assert(BZD_NODE_CHILDREN == 32, "The search covers four groups of eight keys.");
+    size_t slot = 0;
+    if (node->capacity == 32)
+        slot = 8 * count_below(node->keys, 8, key);
+    else if (node->capacity == 16)
+        slot = 8 * (size_t)(node->keys[8] < key);
+    const uint64_t *group = node->keys + slot;
+    if (node->capacity > 4)
+        slot += (group[4] < key) + count_below(group + 4, 1, key);
+    return (unsigned)(slot + count_below(group, 1, key));
 }
 
 void bzd_place_at_hash(struct bzd_place *place, const struct bzd_tree *tree, uint32_t hash) {
@@ -306,14 +317,39 @@ bool bzd_place_at_blob(struct bzd_place *place, const struct bzd_tree *tree, con
     return false;
 }
 
+/**
+ * Finds the deepest node on the path that has another child in the given direction. Returns that node's level
+ * plus 1, or 0 if there is no such node.
+ */
+static unsigned depth_of_fork(const struct bzd_place *place, bool backwards) {
+    unsigned depth = place->depth;
+    while (depth > 0 && place->slots[depth - 1] == (backwards ? 0 : place->nodes[depth - 1]->head.count - 1))
+        depth--;
+    return depth;
+}
+
+/** Returns true if a place is in the last page of its tree, and `key` exceeds the keys of all items. */
+static inline bool is_after_last(const struct bzd_place *place, const struct bzd_tree *tree, uint64_t key) {
+    const struct bzd_page *page = place->page;
+    if (depth_of_fork(place, false) > 0)
+        return false;
+    const uint8_t size = bzd_page_sizes(page)[page->head.count - 1];
+    const uint8_t *body = page->bytes + page->head.size - bzd_body_size(size);
+    return tree->shape->key(place->heap, bzd_cell_bytes(place->heap, body, size)) < key;
+}
+
 bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
     enter_page_of(place, tree, bound);
     if (place->page == NULL)
         return false;
-    bzd_page_prefetch(place->page);
     const uint8_t *sizes = bzd_page_sizes(place->page);
     const uint8_t *body = place->body;
     const unsigned count = place->page->head.count;
+    if (is_after_last(place, tree, bound->key)) { /* This is a shortcut for keys that are timestamps. */
+        go_to(place, count);
+        return false;
+    }
+    bzd_page_prefetch(place->page);
     const bool has_blobs = (place->page->head.flags & BZD_HAS_BLOBS) != 0;
     unsigned index = 0;
     if (has_blobs && tree->shape->prefetches_blobs)
@@ -357,17 +393,6 @@ __attribute__((cold)) uint64_t bzd_tree_count_before(const struct bzd_tree *tree
 }
 
 /* -- From a place ------------------------------------------------------------------------------------ */
-
-/**
- * Finds the deepest node on the path that has another child in the given direction. Returns that node's level
- * plus 1, or 0 if there is no such node.
- */
-static unsigned depth_of_fork(const struct bzd_place *place, bool backwards) {
-    unsigned depth = place->depth;
-    while (depth > 0 && place->slots[depth - 1] == (backwards ? 0 : place->nodes[depth - 1]->head.count - 1))
-        depth--;
-    return depth;
-}
 
 uint64_t bzd_place_next_hash(const struct bzd_place *place) {
     unsigned depth = depth_of_fork(place, false);

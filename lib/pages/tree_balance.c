@@ -21,12 +21,19 @@ enum {
 /** A new root has room for this many children. Its capacity doubles when it is full. */
 enum { ROOT_CAPACITY_MIN = 4 };
 
+/** Sets the number of a node's children, and marks the keys after them as unused. */
+static void set_count(struct bzd_node *node, size_t count) {
+    node->head.count = (uint8_t)count;
+    memset(node->keys + count, UINT8_MAX, (node->capacity - count) * sizeof *node->keys);
+}
+
 struct bzd_node *bzd_node_create(const struct bzd_tree *tree, unsigned capacity, bzd_ref *ref_out) {
     struct bzd_node *node =
         bzd_heap_alloc(tree->home.heap, tree->home.arena, bzd_node_size(capacity), ref_out);
     if (node != NULL) {
         node->head.flags = BZD_IS_NODE;
         node->capacity = (uint16_t)capacity;
+        set_count(node, 0);
     }
     return node;
 }
@@ -55,7 +62,7 @@ static void move_tail(struct bzd_node *to, unsigned to_slot, const struct bzd_no
     memmove(bzd_node_children(to) + to_slot, bzd_node_children(from) + slot,
             count * sizeof(struct bzd_child));
     to->head.size = from->head.size;
-    to->head.count = (uint8_t)(to_slot + count);
+    set_count(to, to_slot + count);
 }
 
 void bzd_node_take_out(struct bzd_node *node, unsigned slot) {
@@ -247,7 +254,7 @@ static struct half split_node(const struct bzd_tree *tree, const struct bzd_plac
         return half;
     unsigned low = split_point(tree, place, node->head.count);
     move_tail(second, 0, node, low);
-    node->head.count = (uint8_t)low;
+    set_count(node, low);
     bzd_node_add_up(node);
     bzd_node_add_up(second);
     half.key = second->keys[0];

@@ -77,6 +77,9 @@ static bool is_valid(const struct bzd_tree *tree, bzd_ref ref, struct claim clai
         items += bzd_node_counts(node)[i];
         bytes += child->bytes;
     }
+    for (unsigned i = node->head.count; i < node->capacity; i++)
+        if (node->keys[i] != UINT64_MAX)
+            return false;
     return node->head.count <= node->capacity && (ref == tree->root || node->capacity == BZD_NODE_CHILDREN) &&
            items > 0 && items == node->items && bytes == node->bytes;
 }
