@@ -185,7 +185,9 @@ static void reply_replica(const struct bzs_sentinel_report *report, const struct
     char name[BZS_MEMBER_ADDRESS_SIZE];
     struct bzs_endpoint master = master_endpoint(report);
     struct instance replica = instance_of(report, peer);
-    bool is_linked = report->master.is_up && replica.down_ms < 0;
+    /* As in Redis, the link is down during the first synchronization, so that clients do not read there. */
+    bool has_joined = peer->votes || bzs_raft_peer_is_replica(peer);
+    bool is_linked = report->master.is_up && replica.down_ms < 0 && has_joined;
     snprintf(name, sizeof(name), strchr(replica.endpoint.host, ':') != NULL ? "[%s]:%d" : "%s:%d",
              replica.endpoint.host, replica.endpoint.port);
     replica.name = name;

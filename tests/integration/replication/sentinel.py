@@ -213,6 +213,29 @@ def case_group(options):
         check_failures(group)
 
 
+def case_joining(options):
+    """Clients read from every replica whose link is "ok", so a member that is still joining must not have that status."""
+    with Group(options.server, size=2, election_ms=5000) as group:
+        leader, [follower] = group.leader(), group.followers()
+        client = at(leader.port)
+
+        def link_of(member):
+            return listed(client, "replicas").get(member.port, {}).get(b"master-link-status")
+
+        replica = group.newcomer("--group-join", leader.address, "--group-replica", "yes")
+        until(lambda: link_of(replica) == b"ok", "a read replica is usable although it never votes")
+        voter = group.newcomer()
+        same(client.ask("SET", "a", 1), b"OK")  # This write also commits the earlier membership changes.
+        follower.pause()  # Without a quorum, the new member cannot finish joining.
+        admin = at(leader.port)
+        admin.connection.sendall(encode("CLUSTER", "MEMBER", "ADD", voter.address))
+        same(until(lambda: link_of(voter), "the new member is listed"), b"err")
+        follower.resume()
+        until(lambda: link_of(voter) == b"ok", "the new member is usable")
+        for member in group.members:
+            member.kill()  # A graceful stop would wait for half an election timeout.
+
+
 class GuardedMember(SentinelMember):
     login = ("data-word",)
 
@@ -353,7 +376,7 @@ def main():
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
     names = options.cases or ["group", "forwarding", "passwords", "no_password", "own_password_beside_an_open_port",
-                              "refusals", *["tls"] * options.tls]
+                              "joining", "refusals", *["tls"] * options.tls]
     with ThreadPoolExecutor(3) as pool:  # The cases mostly wait for timeouts.
         list(pool.map(lambda name: globals()["case_" + name](options), names))
 
