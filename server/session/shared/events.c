@@ -1,9 +1,9 @@
 #include "session/shared/events.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/decimal.h"
 #include "pubsub/tracking.h"
 #include "session/shared/deferred.h"
 #include "session/shared/publish.h"
@@ -11,38 +11,42 @@
 #include "settings/config_events.h"
 #include "sharding/router.h"
 
-/** Publishes `payload` on the channel `HEAD:TOPIC`. A topic too long for memory is not told. */
-static void tell_on(struct bzs_server *server, const char *head, struct bzs_slice topic,
+/** Publishes `payload` on the channel that consists of `head` and `topic`, unless there is no memory. */
+static void tell_on(struct bzs_server *server, struct bzs_slice head, struct bzs_slice topic,
                     struct bzs_slice payload) {
     char inline_name[256];
     char *name = inline_name;
-    size_t head_size = strlen(head);
-    if (head_size + topic.size > sizeof(inline_name))
-        name = malloc(head_size + topic.size);
+    if (head.size + topic.size > sizeof(inline_name))
+        name = malloc(head.size + topic.size);
     if (name == NULL)
         return;
-    memcpy(name, head, head_size);
+    memcpy(name, head.data, head.size);
     if (topic.size > 0)
-        memcpy(name + head_size, topic.data, topic.size);
-    bzs_publish_post(server, BZS_PUBLISH_EVENT, (struct bzs_slice){name, head_size + topic.size}, payload);
+        memcpy(name + head.size, topic.data, topic.size);
+    bzs_publish_post(server, BZS_PUBLISH_EVENT, (struct bzs_slice){name, head.size + topic.size}, payload);
     if (name != inline_name)
         free(name);
 }
 
+enum { HEAD_SIZE_MAX = sizeof("__keyspace@__:") + BZS_DECIMAL_SIZE };
+
+/** Writes the beginning of a channel's name, such as `__keyspace@0__:`. snprintf() would be much slower. */
+static struct bzs_slice format_head(const char *prefix, unsigned keyspace, char head_out[HEAD_SIZE_MAX]) {
+    char *end = stpcpy(head_out, prefix);
+    end = stpcpy(end + bzs_format_integer(keyspace, end), "__:");
+    return (struct bzs_slice){head_out, (size_t)(end - head_out)};
+}
+
 static void tell(struct bzs_server *server, const struct bzs_event *event) {
-    char head[64];
+    char head[HEAD_SIZE_MAX];
     int64_t wanted = atomic_load_explicit(&server->config->notify_events, memory_order_relaxed);
     struct bzs_slice name = {event->name, strlen(event->name)};
     if ((wanted & event->kind) == 0)
         return;
-    if ((wanted & BZS_EVENTS_KEYSPACE) != 0) {
-        snprintf(head, sizeof(head), "__keyspace@%u__:", event->keyspace);
-        tell_on(server, head, event->key, name);
-    }
-    if ((wanted & BZS_EVENTS_KEYEVENT) != 0) {
-        snprintf(head, sizeof(head), "__keyevent@%u__:", event->keyspace);
-        tell_on(server, head, name, event->key);
-    }
+    if ((wanted & BZS_EVENTS_KEYSPACE) != 0)
+        tell_on(server, format_head("__keyspace@", event->keyspace, head), event->key, name);
+    if ((wanted & BZS_EVENTS_KEYEVENT) != 0)
+        tell_on(server, format_head("__keyevent@", event->keyspace, head), name, event->key);
 }
 
 static bool tracks(struct bzs_server *server) {
