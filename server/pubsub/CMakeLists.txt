@@ -6,6 +6,7 @@ target_sources(
             hub.c
             output_limit.c
             peer.c
+            peer_set.c
             pubsub.c
             broadcast.c
             tracking.c)

@@ -3,27 +3,21 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "pubsub/peer.h"
+#include "pubsub/peer_set.h"
 
 /** One name. */
 struct bzs_topic {
     struct bzs_node node;
     struct bzs_link all; /* in the stripe's list */
-    struct membership **members;
-    size_t member_count, capacity;
-    size_t name_size;
+    struct bzs_peer_set members;
+    uint32_t name_size;
     char name[];
 };
 
-/** One peer that wants to hear of one name. */
-struct membership {
-    struct bzs_node node;
+/** An entry in a peer's list of its topics. Tracked keys have no such entry, to save memory. */
+struct bzs_membership {
+    struct bzs_link of_peer;
     struct bzs_topic *topic;
-    struct bzs_peer *peer;
-    uint32_t index; /* in the topic's array */
-    bool is_listed; /* It never changes, so other threads may read it. */
-    /* Only a listed membership has this link in its peer's list. Tracked keys omit it to save memory. */
-    struct bzs_link of_peer[];
 };
 
 void bzs_topics_init(struct bzs_topics *topics, unsigned stripe_count) {
@@ -50,30 +44,14 @@ static struct bzs_topic *find_topic(const struct bzs_stripe *stripe, uint64_t ha
     return NULL;
 }
 
-/** Addresses are nobody's choice, so a multiplication is enough. */
-static uint64_t membership_hash(const struct bzs_topic *topic, const struct bzs_peer *peer) {
-    uint64_t mixed = (uint64_t)(uintptr_t)topic * UINT64_C(0x9E3779B97F4A7C15);
-    mixed = (mixed ^ (uint64_t)(uintptr_t)peer) * UINT64_C(0xD6E8FEB86659FD93);
-    return mixed ^ mixed >> 32;
-}
-
-static struct membership *find_membership(const struct bzs_stripe *stripe, const struct bzs_topic *topic,
-                                          const struct bzs_peer *peer) {
-    struct bzs_node *node = bzs_map_first(&stripe->members, membership_hash(topic, peer));
-    for (; node != NULL; node = bzs_map_next(node)) {
-        struct membership *membership = BZS_NODE_OWNER(node, struct membership, node);
-        if (membership->topic == topic && membership->peer == peer)
-            return membership;
-    }
-    return NULL;
-}
-
 static struct bzs_topic *add_topic(struct bzs_topics *topics, struct bzs_stripe *stripe, uint64_t hash,
                                    struct bzs_slice name) {
-    struct bzs_topic *topic = malloc(sizeof(*topic) + name.size);
+    const size_t size = offsetof(struct bzs_topic, name) + name.size;
+    struct bzs_topic *topic =
+        name.size <= UINT32_MAX ? malloc(size > sizeof(*topic) ? size : sizeof(*topic)) : NULL;
     if (topic == NULL)
         return NULL;
-    *topic = (struct bzs_topic){.name_size = name.size};
+    *topic = (struct bzs_topic){.name_size = (uint32_t)name.size};
     if (name.size > 0)
         memcpy(topic->name, name.data, name.size);
     if (!bzs_map_add(&stripe->topics, &topic->node, hash)) {
@@ -86,79 +64,47 @@ static struct bzs_topic *add_topic(struct bzs_topics *topics, struct bzs_stripe 
     return topic;
 }
 
-static void remove_topic(struct bzs_topics *topics, struct bzs_stripe *stripe, struct bzs_topic *topic) {
-    bzs_map_remove(&stripe->topics, &topic->node);
-    bzs_link_remove(&topic->all);
-    free(topic->members);
-    free(topic);
-    atomic_fetch_sub_explicit(&topics->topic_count, 1, memory_order_relaxed);
-}
-
-static void free_membership(struct membership *membership) {
-    if (membership->is_listed)
-        bzs_link_remove(membership->of_peer);
-    bzs_peer_release(membership->peer);
+static void free_membership(struct bzs_membership *membership) {
+    if (membership != NULL)
+        bzs_link_remove(&membership->of_peer);
     free(membership);
 }
 
-/** The last member takes the place of the one that leaves. */
-static void remove_member(struct bzs_topics *topics, struct bzs_stripe *stripe,
-                          struct membership *membership) {
-    struct bzs_topic *topic = membership->topic;
-    struct membership *last = topic->members[--topic->member_count];
-    topic->members[membership->index] = last;
-    last->index = membership->index;
-    bzs_map_remove(&stripe->members, &membership->node);
-    free_membership(membership);
-    atomic_fetch_sub_explicit(&topics->member_count, 1, memory_order_relaxed);
+static void free_topic(struct bzs_topic *topic) {
+    for (uint32_t i = 0; i <= topic->members.mask; i++)
+        free_membership(bzs_peer_set_slots(&topic->members)[i].membership);
+    bzs_peer_set_deinit(&topic->members);
+    free(topic);
 }
 
-/** True for one that nobody will end, because its peer has gone. */
-static bool is_orphan(const struct membership *membership) {
-    return atomic_load_explicit(&membership->peer->gone, memory_order_relaxed) && !membership->is_listed;
+/** Updates the totals after a number of members has changed from `before` to `after`. */
+static void count_members(struct bzs_topics *topics, struct bzs_stripe *stripe, size_t before, size_t after) {
+    stripe->member_count += after - before;
+    atomic_fetch_add_explicit(&topics->member_count, after - before, memory_order_relaxed);
 }
 
-/**
- * Makes room for one more. A full topic first lets go of members that have gone, and grows unless half of it
- * is free then: it takes what those who live need, and the search costs each join a constant.
- */
-static bool reserve_member(struct bzs_topics *topics, struct bzs_stripe *stripe, struct bzs_topic *topic) {
-    if (topic->member_count < topic->capacity)
-        return true;
-    for (size_t i = topic->member_count; i > 0; i--)
-        if (is_orphan(topic->members[i - 1]))
-            remove_member(topics, stripe, topic->members[i - 1]);
-    if (topic->capacity > 0 && topic->member_count <= topic->capacity / 2)
-        return true;
-    size_t capacity = topic->capacity > 0 ? 2 * topic->capacity : 1;
-    struct membership **members = realloc(topic->members, capacity * sizeof(*members));
-    if (members == NULL)
-        return topic->member_count < topic->capacity;
-    topic->members = members;
-    topic->capacity = capacity;
-    return true;
+/** Removes a topic together with its members. */
+static void remove_topic(struct bzs_topics *topics, struct bzs_stripe *stripe, struct bzs_topic *topic) {
+    bzs_map_remove(&stripe->topics, &topic->node);
+    bzs_link_remove(&topic->all);
+    count_members(topics, stripe, topic->members.count, 0);
+    free_topic(topic);
+    atomic_fetch_sub_explicit(&topics->topic_count, 1, memory_order_relaxed);
 }
 
-static bool add_member(struct bzs_topics *topics, struct bzs_stripe *stripe, struct bzs_topic *topic,
-                       struct bzs_peer *peer, struct bzs_link *list) {
-    const size_t size = sizeof(struct membership) + (list != NULL ? sizeof(*list) : 0);
-    struct membership *membership = reserve_member(topics, stripe, topic) ? malloc(size) : NULL;
-    if (membership == NULL)
-        return false;
-    *membership = (struct membership){
-        .topic = topic, .peer = peer, .index = (uint32_t)topic->member_count, .is_listed = list != NULL};
-    if (!bzs_map_add(&stripe->members, &membership->node, membership_hash(topic, peer))) {
-        free(membership);
-        return false;
-    }
-    bzs_peer_hold(peer);
+static bool add_member(struct bzs_topic *topic, struct bzs_peer *peer, struct bzs_link *list) {
+    struct bzs_membership *membership = NULL;
     if (list != NULL) {
-        bzs_link_init(membership->of_peer);
-        bzs_link_append(list, membership->of_peer);
+        if ((membership = malloc(sizeof(*membership))) == NULL)
+            return false;
+        membership->topic = topic;
+        bzs_link_init(&membership->of_peer);
+        bzs_link_append(list, &membership->of_peer);
     }
-    topic->members[topic->member_count++] = membership;
-    atomic_fetch_add_explicit(&topics->member_count, 1, memory_order_relaxed);
-    return true;
+    if (bzs_peer_set_add(&topic->members, (struct bzs_peer_slot){peer, membership}))
+        return true;
+    free_membership(membership);
+    return false;
 }
 
 enum bzs_join bzs_topics_join(struct bzs_topics *topics, struct bzs_slice name, struct bzs_peer *peer,
@@ -168,7 +114,7 @@ enum bzs_join bzs_topics_join(struct bzs_topics *topics, struct bzs_slice name, 
     enum bzs_join result = BZS_JOINED_BEFORE;
     pthread_rwlock_rdlock(&stripe->lock);
     struct bzs_topic *topic = find_topic(stripe, hash, name);
-    bool is_member = topic != NULL && find_membership(stripe, topic, peer) != NULL;
+    bool is_member = topic != NULL && bzs_peer_set_find(&topic->members, peer) != NULL;
     pthread_rwlock_unlock(&stripe->lock);
     if (is_member)
         return result;
@@ -178,9 +124,11 @@ enum bzs_join bzs_topics_join(struct bzs_topics *topics, struct bzs_slice name, 
         topic = add_topic(topics, stripe, hash, name);
     if (topic == NULL) {
         result = BZS_JOIN_NO_MEMORY;
-    } else if (find_membership(stripe, topic, peer) == NULL) {
-        result = add_member(topics, stripe, topic, peer, list) ? BZS_JOINED : BZS_JOIN_NO_MEMORY;
-        if (topic->member_count == 0)
+    } else if (bzs_peer_set_find(&topic->members, peer) == NULL) {
+        const size_t before = topic->members.count;
+        result = add_member(topic, peer, list) ? BZS_JOINED : BZS_JOIN_NO_MEMORY;
+        count_members(topics, stripe, before, topic->members.count);
+        if (topic->members.count == 0)
             remove_topic(topics, stripe, topic);
     }
     pthread_rwlock_unlock(&stripe->lock);
@@ -192,14 +140,18 @@ bool bzs_topics_leave(struct bzs_topics *topics, struct bzs_slice name, struct b
     struct bzs_stripe *stripe = stripe_of(topics, hash);
     pthread_rwlock_wrlock(&stripe->lock);
     struct bzs_topic *topic = find_topic(stripe, hash, name);
-    struct membership *membership = topic != NULL ? find_membership(stripe, topic, peer) : NULL;
-    if (membership != NULL) {
-        remove_member(topics, stripe, membership);
-        if (topic->member_count == 0)
+    const struct bzs_peer_slot *slot = topic != NULL ? bzs_peer_set_find(&topic->members, peer) : NULL;
+    const bool was_member = slot != NULL;
+    if (was_member) {
+        const size_t before = topic->members.count;
+        free_membership(slot->membership);
+        bzs_peer_set_remove(&topic->members, peer);
+        count_members(topics, stripe, before, topic->members.count);
+        if (topic->members.count == 0)
             remove_topic(topics, stripe, topic);
     }
     pthread_rwlock_unlock(&stripe->lock);
-    return membership != NULL;
+    return was_member;
 }
 
 struct bzs_slice bzs_topic_name(const struct bzs_topic *topic) {
@@ -209,20 +161,22 @@ struct bzs_slice bzs_topic_name(const struct bzs_topic *topic) {
 bool bzs_topics_first_of(const struct bzs_link *list, struct bzs_slice *name_out) {
     if (bzs_link_is_alone(list))
         return false;
-    *name_out = bzs_topic_name(BZS_LINK_OWNER(list->next, struct membership, of_peer)->topic);
+    *name_out = bzs_topic_name(BZS_LINK_OWNER(list->next, struct bzs_membership, of_peer)->topic);
     return true;
 }
 
 void bzs_topics_of(const struct bzs_link *list, void (*visit)(void *user, struct bzs_slice name),
                    void *user) {
     for (const struct bzs_link *link = list->next; link != list; link = link->next)
-        visit(user, bzs_topic_name(BZS_LINK_OWNER(link, const struct membership, of_peer)->topic));
+        visit(user, bzs_topic_name(BZS_LINK_OWNER(link, const struct bzs_membership, of_peer)->topic));
 }
 
 size_t bzs_topic_members(const struct bzs_topic *topic, bzs_member_fn visit, void *user) {
-    for (size_t i = 0; visit != NULL && i < topic->member_count; i++)
-        visit(user, topic->members[i]->peer);
-    return topic->member_count;
+    const struct bzs_peer_slot *slots = bzs_peer_set_slots(&topic->members);
+    for (uint32_t i = 0; visit != NULL && i <= topic->members.mask; i++)
+        if (slots[i].peer != NULL)
+            visit(user, slots[i].peer);
+    return topic->members.count;
 }
 
 size_t bzs_topics_visit(struct bzs_topics *topics, struct bzs_slice name, bzs_member_fn visit, void *user) {
@@ -241,13 +195,6 @@ size_t bzs_topics_size(struct bzs_topics *topics, struct bzs_slice name) {
     return bzs_topics_visit(topics, name, NULL, NULL);
 }
 
-/** Ends all memberships of a name, and with them the name. */
-static void drop_topic(struct bzs_topics *topics, struct bzs_stripe *stripe, struct bzs_topic *topic) {
-    while (topic->member_count > 0)
-        remove_member(topics, stripe, topic->members[topic->member_count - 1]);
-    remove_topic(topics, stripe, topic);
-}
-
 void bzs_topics_take(struct bzs_topics *topics, struct bzs_slice name, bzs_member_fn visit, void *user) {
     uint64_t hash = bzs_hash(&topics->hash_key, name.data, name.size);
     struct bzs_stripe *stripe = stripe_of(topics, hash);
@@ -260,7 +207,7 @@ void bzs_topics_take(struct bzs_topics *topics, struct bzs_slice name, bzs_membe
     struct bzs_topic *topic = find_topic(stripe, hash, name);
     if (topic != NULL) {
         bzs_topic_members(topic, visit, user);
-        drop_topic(topics, stripe, topic);
+        remove_topic(topics, stripe, topic);
     }
     pthread_rwlock_unlock(&stripe->lock);
 }
@@ -270,9 +217,8 @@ void bzs_topics_clear(struct bzs_topics *topics) {
          stripe++) {
         pthread_rwlock_wrlock(&stripe->lock);
         atomic_fetch_sub_explicit(&topics->topic_count, stripe->topics.count, memory_order_relaxed);
-        atomic_fetch_sub_explicit(&topics->member_count, stripe->members.count, memory_order_relaxed);
+        count_members(topics, stripe, stripe->member_count, 0);
         bzs_map_deinit(&stripe->topics);
-        bzs_map_deinit(&stripe->members);
         bzs_link_splice(&stripe->discarded, &stripe->list);
         pthread_rwlock_unlock(&stripe->lock);
     }
@@ -291,12 +237,8 @@ void bzs_topics_free_discarded(struct bzs_topics *topics) {
         pthread_rwlock_unlock(&stripe->lock);
     }
     for (struct bzs_link *link = list.next, *next; link != &list; link = next) {
-        struct bzs_topic *topic = BZS_LINK_OWNER(link, struct bzs_topic, all);
         next = link->next;
-        for (size_t i = 0; i < topic->member_count; i++)
-            free_membership(topic->members[i]);
-        free(topic->members);
-        free(topic);
+        free_topic(BZS_LINK_OWNER(link, struct bzs_topic, all));
     }
 }
 
@@ -318,7 +260,7 @@ bool bzs_topics_take_any(struct bzs_topics *topics, uint64_t random,
             struct bzs_topic *topic = BZS_NODE_OWNER(node, struct bzs_topic, node);
             visit_name(user, bzs_topic_name(topic));
             bzs_topic_members(topic, visit, user);
-            drop_topic(topics, stripe, topic);
+            remove_topic(topics, stripe, topic);
         }
         pthread_rwlock_unlock(&stripe->lock);
         if (node != NULL)

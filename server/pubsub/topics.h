@@ -2,9 +2,8 @@
  * @file
  * @brief Names and who wants to hear of them: channels, patterns, prefixes, and keys that clients cache.
  *
- *     name --> topic --> array of memberships --> peers
- *     (topic, peer) --> membership                          so that joining twice and leaving cost the same
- *                                                            with a hundred thousand others
+ * A name leads to a topic, which has a hash set of its members (peer_set.h). Joining and leaving therefore
+ * take constant time, however many members there are.
  *
  * A table is cut into stripes by a keyed hash of the name; each has a reader-writer lock. Visitors are called
  * under it: they may post to peers, and must not come back to this table. Lock order: a shard's lock of the
@@ -37,7 +36,7 @@ struct bzs_topic;
 struct bzs_stripe {
     _Alignas(64) pthread_rwlock_t lock;
     struct bzs_map topics;     /**< guarded by lock, as the rest */
-    struct bzs_map members;    /**< by topic and peer */
+    size_t member_count;       /**< the sum over all topics */
     struct bzs_link list;      /**< all topics */
     struct bzs_link discarded; /**< the topics that wait for bzs_topics_free_discarded() */
 };
