@@ -141,11 +141,16 @@ static bool move_with_pushes(struct bzs_loop *loop, struct bzs_loop *target,
     struct bzs_peer *peer = connection->session.peer;
     if (peer == NULL)
         return move_socket(loop, target, connection);
-    pthread_mutex_lock(&peer->mutex);
-    const bool has_moved = peer->posted == peer->delivered && move_socket(loop, target, connection);
-    if (has_moved)
+    struct bzs_mailbox *box = &loop->worker.mailbox;
+    bzs_peer_hold(peer); /* The target may close the client as soon as it has the socket. */
+    pthread_mutex_lock(&box->mutex);
+    const bool has_moved = peer->generation != box->generation && move_socket(loop, target, connection);
+    if (has_moved) {
+        peer->generation = 0;
         peer->box = &target->worker.mailbox;
-    pthread_mutex_unlock(&peer->mutex);
+    }
+    pthread_mutex_unlock(&box->mutex);
+    bzs_peer_release(peer);
     return has_moved;
 }
 

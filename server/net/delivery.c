@@ -172,9 +172,6 @@ static void report_broken(struct bzs_peer *via, uint64_t redirect) {
 static void deliver(struct bzs_loop *loop, const struct bzs_envelope *envelope) {
     struct bzs_peer *peer = envelope->to;
     struct bzs_session *session = peer->session;
-    peer->delivered++;
-    if (envelope->message != NULL)
-        atomic_fetch_sub_explicit(&peer->queued_bytes, envelope->message->size, memory_order_relaxed);
     if (envelope->via != NULL && (session == NULL || session->close_now || atomic_load(&peer->dropped)))
         report_broken(envelope->via, peer->id);
     if (session != NULL)
@@ -191,7 +188,8 @@ static void deliver(struct bzs_loop *loop, const struct bzs_envelope *envelope) 
         if (is_too_much || session->reply->failed)
             drop(session);
     }
-    bzs_link_append(&loop->mailed, &peer->mailed);
+    if (bzs_link_is_alone(&peer->mailed))
+        bzs_link_append(&loop->mailed, &peer->mailed);
 }
 
 /** True for a client that gets envelopes. */
@@ -205,10 +203,9 @@ enum { KEPT_ENVELOPES = 1024 };
 void bzs_delivery_take_mail(struct bzs_loop *loop) {
     struct bzs_mail *mail = &loop->mail;
     bzs_mailbox_take(&loop->worker.mailbox, mail);
-    for (size_t i = 0; i < mail->count; i++) {
+    for (size_t i = 0; i < mail->count; i++)
         deliver(loop, &mail->envelopes[i]);
-        bzs_envelope_release(&mail->envelopes[i]);
-    }
+    bzs_mail_release(mail);
     if (mail->has_lost) /* nobody knows whose: who relies on envelopes must not go on as if nothing happened
                          */
         drop_where(loop, has_peer);

@@ -63,20 +63,26 @@ void bzs_message_release(struct bzs_message *message) {
         free(message);
 }
 
-void bzs_envelope_release(const struct bzs_envelope *envelope) {
-    bzs_peer_release(envelope->to);
-    bzs_peer_release(envelope->via);
-    bzs_message_release(envelope->message);
+void bzs_mail_release(struct bzs_mail *mail) {
+    for (size_t i = 0; i < mail->count; i++) {
+        const struct bzs_envelope *envelope = &mail->envelopes[i];
+        if (envelope->holds_peer)
+            bzs_peer_release(envelope->to);
+        if (envelope->holds_message)
+            bzs_message_release(envelope->message);
+        if (envelope->via != NULL)
+            bzs_peer_release(envelope->via);
+    }
+    mail->count = 0;
 }
 
 void bzs_mailbox_init(struct bzs_mailbox *box, void (*ring)(struct bzs_mailbox *box)) {
-    *box = (struct bzs_mailbox){.ring = ring};
+    *box = (struct bzs_mailbox){.ring = ring, .generation = 1};
     pthread_mutex_init(&box->mutex, NULL);
 }
 
 void bzs_mailbox_deinit(struct bzs_mailbox *box) {
-    for (size_t i = 0; i < box->count; i++)
-        bzs_envelope_release(&box->envelopes[i]);
+    bzs_mail_release(&(struct bzs_mail){.envelopes = box->envelopes, .count = box->count});
     free(box->envelopes);
     pthread_mutex_destroy(&box->mutex);
 }
@@ -89,17 +95,23 @@ static bool grow(struct bzs_mailbox *box) {
     return envelopes != NULL;
 }
 
-void bzs_mailbox_put(struct bzs_mailbox *box, const struct bzs_envelope *envelope) {
-    pthread_mutex_lock(&box->mutex);
-    bool fits = grow(box);
-    if (fits)
-        box->envelopes[box->count++] = *envelope;
-    else
+void bzs_mailbox_put(struct bzs_mailbox *box, struct bzs_peer *to, struct bzs_peer *via,
+                     struct bzs_message *message) {
+    if (!grow(box)) {
         box->has_lost = true;
-    pthread_mutex_unlock(&box->mutex);
-    if (!fits)
-        bzs_envelope_release(envelope);
-    box->ring(box); /* who has put others there may be busy before it tells */
+        return;
+    }
+    const bool is_first = to->generation != box->generation;
+    const bool is_new_message =
+        message != NULL && (box->count == 0 || box->envelopes[box->count - 1].message != message);
+    box->envelopes[box->count++] =
+        (struct bzs_envelope){.to = is_first ? bzs_peer_hold(to) : to,
+                              .via = via != NULL ? bzs_peer_hold(via) : NULL,
+                              .message = is_new_message ? bzs_message_hold(message) : message,
+                              .holds_peer = is_first,
+                              .holds_message = is_new_message};
+    to->queued_bytes = (is_first ? 0 : to->queued_bytes) + (message != NULL ? message->size : 0);
+    to->generation = box->generation;
 }
 
 void bzs_mailbox_take(struct bzs_mailbox *box, struct bzs_mail *mail) {
@@ -110,6 +122,7 @@ void bzs_mailbox_take(struct bzs_mailbox *box, struct bzs_mail *mail) {
     box->envelopes = empty;
     box->capacity = capacity;
     box->count = 0;
+    box->generation++;
     box->has_lost = false;
     pthread_mutex_unlock(&box->mutex);
 }

@@ -3,12 +3,12 @@
  * @brief What one thread has to say to clients of another: messages, encoded once, and the box of each loop
  *        that they are put into.
  *
- *     any thread:   message --> bzs_mailbox_put(the loop's box, to whom)      several boxes may share it
+ *     any thread:   message --> bzs_peer_post() --> the loop's box            several boxes may share it
  *     the loop:     bzs_mailbox_take() --> all envelopes in the order in which they came
  *
  * A message is counted by its holders and never changes once it is shared. RESP2 and RESP3 differ in the
- * first byte of a push only, so one encoding serves both. An envelope holds its peers and its message; who
- * takes an envelope releases it.
+ * first byte of a push only, so one encoding serves both. A box holds each peer once, and each message once
+ * for a series of envelopes, so a message to many subscribers needs few atomic operations.
  *
  * Threads: a box has a mutex of its own, a leaf: it may be taken under any other lock, and none is taken
  * under it.
@@ -20,6 +20,7 @@
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "protocol/reply.h"
 
@@ -59,8 +60,9 @@ void bzs_message_release(struct bzs_message *message);
 /** A message and whom it is for. */
 struct bzs_envelope {
     struct bzs_peer *to;
-    struct bzs_peer *via;        /**< whose invalidation it is, if `to` takes it for another; else NULL */
-    struct bzs_message *message; /**< NULL: the client is to be closed, it has too much unread */
+    struct bzs_peer *via;           /**< whose invalidation it is, if `to` takes it for another; else NULL */
+    struct bzs_message *message;    /**< NULL: the client is to be closed, it has too much unread */
+    bool holds_peer, holds_message; /**< False if an earlier envelope has that reference. */
 };
 
 /** The box of one loop. */
@@ -73,7 +75,8 @@ struct bzs_mailbox {
     pthread_mutex_t mutex;
     struct bzs_envelope *envelopes; /**< guarded by mutex, as the rest */
     size_t count, capacity;
-    bool has_lost; /**< an envelope was lost for lack of memory */
+    uint64_t generation; /**< It begins at 1, and advances whenever the envelopes are taken. */
+    bool has_lost;       /**< an envelope was lost for lack of memory */
 };
 
 /** All envelopes of a box, taken out. */
@@ -87,9 +90,12 @@ void bzs_mailbox_init(struct bzs_mailbox *box, void (*ring)(struct bzs_mailbox *
 /** Throws away what was not taken. */
 void bzs_mailbox_deinit(struct bzs_mailbox *box);
 
-/** Puts an envelope, which then is the box's, behind the others. One that there is no memory for is released,
- * and bzs_mailbox_take() says so. */
-void bzs_mailbox_put(struct bzs_mailbox *box, const struct bzs_envelope *envelope);
+/**
+ * Appends an envelope to the box of `to`, and takes the references that it needs. The caller holds the mutex
+ * of the box, and calls `ring` afterwards. If there is no memory, bzs_mailbox_take() reports the loss.
+ */
+void bzs_mailbox_put(struct bzs_mailbox *box, struct bzs_peer *to, struct bzs_peer *via,
+                     struct bzs_message *message);
 
 /** Takes everything out; the array of `mail`, whatever it holds, is what the box goes on with. */
 void bzs_mailbox_take(struct bzs_mailbox *box, struct bzs_mail *mail);
@@ -97,7 +103,7 @@ void bzs_mailbox_take(struct bzs_mailbox *box, struct bzs_mail *mail);
 /** Releases the array of mail whose envelopes were released. */
 void bzs_mail_deinit(struct bzs_mail *mail);
 
-/** Releases what an envelope holds. */
-void bzs_envelope_release(const struct bzs_envelope *envelope);
+/** Releases the peers and messages of all envelopes, and leaves the mail empty. */
+void bzs_mail_release(struct bzs_mail *mail);
 
 #endif

@@ -71,31 +71,47 @@ const struct bzs_output_limit *bzs_peer_output_limit(const struct bzs_peer *peer
     return &config->output_limits[bzs_peer_is_subscriber(peer) ? BZS_OUTPUT_PUBSUB : BZS_OUTPUT_NORMAL];
 }
 
-static void put(struct bzs_peer *peer, struct bzs_peer *via, struct bzs_message *message) {
-    struct bzs_envelope envelope = {.to = bzs_peer_hold(peer),
-                                    .via = via != NULL ? bzs_peer_hold(via) : NULL,
-                                    .message = message != NULL ? bzs_message_hold(message) : NULL};
-    pthread_mutex_lock(&peer->mutex);
-    struct bzs_mailbox *box = peer->box;
-    peer->posted++;
-    pthread_mutex_unlock(&peer->mutex);
-    bzs_mailbox_put(box, &envelope);
+/**
+ * Adds a message to the locked mailbox of a peer. A NULL message closes the client. A client that has gone or
+ * was dropped gets only redirected invalidations, so that their tracking client learns of the failure.
+ */
+static void put(struct bzs_mailbox *box, struct bzs_peer *peer, struct bzs_peer *via,
+                struct bzs_message *message) {
+    if ((peer->dropped || peer->gone) && via == NULL)
+        return;
+    if (message != NULL)
+        bzs_mailbox_put(box, peer, via, message);
+    if ((message == NULL || peer->queued_bytes > bzs_output_most(bzs_peer_output_limit(peer))) &&
+        !atomic_exchange(&peer->dropped, true))
+        bzs_mailbox_put(box, peer, NULL, NULL);
+}
+
+void bzs_peer_post_all(struct bzs_peer *peers[], size_t count, struct bzs_peer *via,
+                       struct bzs_message *message) {
+    while (count > 0) {
+        struct bzs_mailbox *box = peers[0]->box;
+        size_t left = 0;
+        pthread_mutex_lock(&box->mutex);
+        for (size_t i = 0; i < count; i++) {
+            /* Even the first peer may have moved to another worker before the mutex was taken. */
+            if (peers[i]->box == box)
+                put(box, peers[i], via, message);
+            else
+                peers[left++] = peers[i];
+        }
+        pthread_mutex_unlock(&box->mutex);
+        /* This is needed even if the box was not empty, because the earlier sender may still be busy. */
+        box->ring(box);
+        count = left;
+    }
+}
+
+void bzs_peer_post(struct bzs_peer *peer, struct bzs_peer *via, struct bzs_message *message) {
+    bzs_peer_post_all(&peer, 1, via, message);
 }
 
 void bzs_peer_drop(struct bzs_peer *peer) {
-    if (!atomic_exchange(&peer->dropped, true))
-        put(peer, NULL, NULL);
-}
-
-/** Who has gone, or has too much unread, gets envelopes only on behalf of others, who are told then. */
-void bzs_peer_post(struct bzs_peer *peer, struct bzs_peer *via, struct bzs_message *message) {
-    bool is_lost = atomic_load(&peer->dropped) || atomic_load(&peer->gone);
-    if (is_lost && via == NULL)
-        return;
-    size_t queued = atomic_fetch_add_explicit(&peer->queued_bytes, message->size, memory_order_relaxed);
-    put(peer, via, message);
-    if (queued + message->size > bzs_output_most(bzs_peer_output_limit(peer)))
-        bzs_peer_drop(peer);
+    bzs_peer_post(peer, NULL, NULL);
 }
 
 void bzs_peer_invalidate(struct bzs_peer *peer, struct bzs_message *message) {

@@ -59,21 +59,23 @@ struct bzs_peer {
     /** in the worker's list of peers that have new messages */
     struct bzs_link mailed;
     struct bzs_link subscriptions[BZS_SUBSCRIPTION_KINDS]; /**< see topics.h */
-    uint64_t delivered;    /**< the envelopes that were taken out of a mailbox */
     int64_t soft_since_ms; /**< since when it has more unread than the soft limit; 0: it has not */
 
     /* Atomic */
     _Atomic bool gone;               /**< the client is closed */
     _Atomic bool dropped;            /**< it had too much unread and will be closed */
     _Atomic bool is_redirect_target; /**< Another client has redirected its invalidations here. */
-    _Atomic size_t queued_bytes;     /**< waiting in the box */
     _Atomic unsigned tracking;       /**< ::bzs_tracking_flags */
     _Atomic unsigned subscribed[BZS_SUBSCRIPTION_KINDS]; /**< sizes of the lists */
 
     pthread_mutex_t mutex;     /**< a leaf, as that of a mailbox */
     struct bzs_peer *redirect; /**< guarded by mutex: who takes the invalidations; NULL: it does itself */
-    struct bzs_mailbox *box;   /**< guarded by mutex: that of the worker that has the session */
-    uint64_t posted;           /**< guarded by mutex: the envelopes that were addressed to a mailbox */
+
+    /** The mailbox of the session's worker. It changes only under the mutex of the mailbox that it leaves. */
+    struct bzs_mailbox *_Atomic box;
+    /* Guarded by the mutex of `box` */
+    uint64_t generation; /**< It equals that of `box` while envelopes for this peer wait there. */
+    size_t queued_bytes; /**< The size of the messages of that generation. */
 };
 
 /** Creates a peer with one reference. Returns NULL if memory ran out. */
@@ -102,6 +104,10 @@ const struct bzs_output_limit *bzs_peer_output_limit(const struct bzs_peer *peer
  * @param[in] via whose invalidation this is, if another one takes it; NULL: nobody's.
  */
 void bzs_peer_post(struct bzs_peer *peer, struct bzs_peer *via, struct bzs_message *message);
+
+/** Works like bzs_peer_post() for several clients, and locks each mailbox once. It overwrites `peers`. */
+void bzs_peer_post_all(struct bzs_peer *peers[], size_t count, struct bzs_peer *via,
+                       struct bzs_message *message);
 
 /** Closes a client that cannot be told what it has to know. From any thread. */
 void bzs_peer_drop(struct bzs_peer *peer);

@@ -7,12 +7,11 @@
 #include "pubsub/mailbox.h"
 #include "pubsub/peer.h"
 
-/** One publication. Its messages are made when the first receiver is found. */
+/** One publication. A message is encoded for each topic that matches. */
 struct publication {
     struct bzs_slice channel, payload;
     const char *kind;                /* The first word of the push, or NULL to only count the receivers. */
     const struct bzs_topic *pattern; /* whose members are visited; NULL: those of the channel */
-    struct bzs_message *message;
     size_t receivers;
     bool skips_plain, skips_tls;
 };
@@ -31,21 +30,45 @@ static struct bzs_message *encode(const struct publication *publication) {
     return bzs_message_of_bulks(BZS_MESSAGE_PUSH, parts, 4);
 }
 
-/** Without memory for the message nobody gets it, which PUBLISH may do: it promises nothing. */
-static void send_to(void *user, struct bzs_peer *peer) {
-    struct publication *publication = user;
-    if (peer->speaks_tls ? publication->skips_tls : publication->skips_plain)
+enum { BATCH_SIZE = 256 };
+
+/** Subscribers that get a message together, so that each mailbox is locked only once for them. */
+struct batch {
+    struct publication *publication;
+    struct bzs_message *message;
+    struct bzs_peer **peers;
+    size_t count;
+};
+
+static void send_batch(struct batch *batch) {
+    bzs_peer_post_all(batch->peers, batch->count, NULL, batch->message);
+    batch->publication->receivers += batch->count;
+    batch->count = 0;
+}
+
+static void add_to_batch(void *user, struct bzs_peer *peer) {
+    struct batch *batch = user;
+    if (peer->speaks_tls ? batch->publication->skips_tls : batch->publication->skips_plain)
         return;
+    batch->peers[batch->count++] = peer;
+    if (batch->count == BATCH_SIZE)
+        send_batch(batch);
+}
+
+/** Without memory for the message nobody gets it, which PUBLISH may do: it promises nothing. */
+static void send_to_topic(void *user, const struct bzs_topic *topic) {
+    struct publication *publication = user;
     if (publication->kind == NULL) {
-        publication->receivers++;
+        publication->receivers += bzs_topic_members(topic, NULL, NULL);
         return;
     }
-    if (publication->message == NULL)
-        publication->message = encode(publication);
-    if (publication->message == NULL)
+    struct bzs_peer *peers[BATCH_SIZE];
+    struct batch batch = {publication, encode(publication), peers, 0};
+    if (batch.message == NULL)
         return;
-    bzs_peer_post(peer, NULL, publication->message);
-    publication->receivers++;
+    bzs_topic_members(topic, add_to_batch, &batch);
+    send_batch(&batch);
+    bzs_message_release(batch.message);
 }
 
 bool bzs_publish_matches(struct bzs_slice pattern, struct bzs_slice channel) {
@@ -57,15 +80,12 @@ static void send_to_pattern(void *user, const struct bzs_topic *topic) {
     if (!bzs_publish_matches(bzs_topic_name(topic), publication->channel))
         return;
     publication->pattern = topic;
-    publication->message = NULL;
-    bzs_topic_members(topic, send_to, publication);
-    bzs_message_release(publication->message);
+    send_to_topic(publication, topic);
 }
 
 static size_t publish(struct bzs_hub *hub, struct publication *publication, bool is_shard) {
-    bzs_topics_visit(is_shard ? &hub->shard_channels : &hub->channels, publication->channel, send_to,
-                     publication);
-    bzs_message_release(publication->message);
+    bzs_topics_find(is_shard ? &hub->shard_channels : &hub->channels, publication->channel, send_to_topic,
+                    publication);
     if (!is_shard && atomic_load_explicit(&hub->patterns.topic_count, memory_order_relaxed) > 0)
         bzs_topics_walk(&hub->patterns, send_to_pattern, publication);
     return publication->receivers;
@@ -83,9 +103,8 @@ void bzs_publish_sentinel_event(struct bzs_hub *hub, struct bzs_slice channel, s
                                 bool speaks_tls) {
     struct publication publication = {channel, payload, .kind = "message", .skips_plain = speaks_tls,
                                       .skips_tls = !speaks_tls};
-    bzs_topics_visit(&hub->channels, channel, send_to, &publication);
-    bzs_topics_visit(&hub->sentinel_channels, channel, send_to, &publication);
-    bzs_message_release(publication.message);
+    bzs_topics_find(&hub->channels, channel, send_to_topic, &publication);
+    bzs_topics_find(&hub->sentinel_channels, channel, send_to_topic, &publication);
     bzs_topics_walk(&hub->sentinel_patterns, send_to_pattern, &publication);
 }
 

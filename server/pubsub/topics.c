@@ -179,16 +179,33 @@ size_t bzs_topic_members(const struct bzs_topic *topic, bzs_member_fn visit, voi
     return topic->members.count;
 }
 
-size_t bzs_topics_visit(struct bzs_topics *topics, struct bzs_slice name, bzs_member_fn visit, void *user) {
+void bzs_topics_find(struct bzs_topics *topics, struct bzs_slice name, bzs_topic_fn visit, void *user) {
     if (atomic_load_explicit(&topics->topic_count, memory_order_relaxed) == 0)
-        return 0;
+        return;
     uint64_t hash = bzs_hash(&topics->hash_key, name.data, name.size);
     struct bzs_stripe *stripe = stripe_of(topics, hash);
     pthread_rwlock_rdlock(&stripe->lock);
     const struct bzs_topic *topic = find_topic(stripe, hash, name);
-    size_t count = topic != NULL ? bzs_topic_members(topic, visit, user) : 0;
+    if (topic != NULL)
+        visit(user, topic);
     pthread_rwlock_unlock(&stripe->lock);
-    return count;
+}
+
+struct member_visitor {
+    bzs_member_fn visit;
+    void *user;
+    size_t count;
+};
+
+static void visit_members(void *user, const struct bzs_topic *topic) {
+    struct member_visitor *visitor = user;
+    visitor->count = bzs_topic_members(topic, visitor->visit, visitor->user);
+}
+
+size_t bzs_topics_visit(struct bzs_topics *topics, struct bzs_slice name, bzs_member_fn visit, void *user) {
+    struct member_visitor visitor = {visit, user, 0};
+    bzs_topics_find(topics, name, visit_members, &visitor);
+    return visitor.count;
 }
 
 size_t bzs_topics_size(struct bzs_topics *topics, struct bzs_slice name) {

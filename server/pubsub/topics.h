@@ -104,6 +104,9 @@ bool bzs_topics_take_any(struct bzs_topics *topics, uint64_t random,
 /** Called for a name. */
 typedef void (*bzs_topic_fn)(void *user, const struct bzs_topic *topic);
 
+/** Calls `visit` for the topic with this name, if there is one. */
+void bzs_topics_find(struct bzs_topics *topics, struct bzs_slice name, bzs_topic_fn visit, void *user);
+
 /** Calls for every name, in no order. */
 void bzs_topics_walk(struct bzs_topics *topics, bzs_topic_fn visit, void *user);
 

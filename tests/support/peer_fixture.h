@@ -60,8 +60,8 @@ static inline const char *peers_mail(void) {
         used += (size_t)snprintf(text + used, sizeof(text) - used, "%u%s%.*s ", (unsigned)envelope->to->id,
                                  message != NULL ? ":" : "!", message != NULL ? (int)message->size : 0,
                                  message != NULL ? message->bytes : "");
-        bzs_envelope_release(envelope);
     }
+    bzs_mail_release(&mail);
     bzs_mail_deinit(&mail);
     for (char *at = text; *at != '\0'; at++)
         if (*at == '\r' || *at == '\n')

@@ -45,8 +45,7 @@ Test(mailbox, grows) {
 
     cr_assert_eq(mail.count, 1000);
     cr_assert_eq(peers[0]->queued_bytes, 1000);
-    for (size_t i = 0; i < mail.count; i++)
-        bzs_envelope_release(&mail.envelopes[i]);
+    bzs_mail_release(&mail);
     bzs_mail_deinit(&mail);
 }
 
@@ -80,4 +79,32 @@ Test(mailbox, forgets_who_has_gone) {
     cr_assert_str_eq(peers_mail(), "5:x ");
     bzs_message_release(message);
     atomic_store(&peers[4]->gone, false); /* peers_close() ends it once more */
+}
+
+Test(mailbox, counts_only_waiting_messages_against_the_limit) {
+    fixture_config.output_limits[BZS_OUTPUT_NORMAL].hard = 10;
+    for (int i = 0; i < 3; i++) {
+        post(peers[0], "1234");
+        post(peers[0], "5678");
+        cr_assert_eq(peers[0]->holders, 2);
+        cr_assert_str_eq(peers_mail(), "1:1234 1:5678 ");
+        cr_assert_eq(peers[0]->holders, 1);
+    }
+}
+
+Test(mailbox, posts_to_the_peers_of_each_box_together) {
+    struct bzs_mailbox other;
+    struct bzs_message *message = make_message("x");
+    bzs_mailbox_init(&other, count_ring);
+    peers[1]->box = peers[3]->box = &other;
+
+    bzs_peer_post_all((struct bzs_peer *[]){peers[0], peers[1], peers[2], peers[3]}, 4, NULL, message);
+
+    cr_assert_eq(rung, 2);
+    cr_assert_eq(message->holders, 3, "two boxes, and this test");
+    cr_assert_str_eq(peers_mail(), "1:x 3:x ");
+    cr_assert(other.count == 2 && other.envelopes[0].to == peers[1] && other.envelopes[1].to == peers[3]);
+    bzs_mailbox_deinit(&other);
+    cr_assert_eq(message->holders, 1);
+    bzs_message_release(message);
 }

@@ -2,6 +2,7 @@
 #include "pubsub/peer_set.h"
 
 #include "peer_fixture.h"
+#include "pubsub/pubsub.h"
 #include "refuse_allocations.h"
 
 enum { MANY = 300 };
@@ -91,4 +92,16 @@ Test(peer_set, a_failed_subscription_leaves_nothing_behind) {
             cr_assert_eq(channels->topic_count, i > 0);
         }
     }
+}
+
+Test(peer_set, each_of_many_subscribers_gets_a_message_once) {
+    for (unsigned i = 0; i < MANY; i++)
+        cr_assert_eq(bzs_topics_join(&fixture_hub.channels, slice_of("news"), many[i], NULL), BZS_JOINED);
+
+    cr_assert_eq(bzs_publish_count(&fixture_hub, slice_of("news"), false), MANY);
+    cr_assert_eq(bzs_publish(&fixture_hub, slice_of("news"), slice_of("x")), MANY);
+
+    cr_assert_eq(fixture_box.count, MANY);
+    for (unsigned i = 0; i < MANY; i++)
+        cr_assert_eq(many[i]->queued_bytes, fixture_box.envelopes->message->size);
 }

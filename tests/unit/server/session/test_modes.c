@@ -71,8 +71,7 @@ static void expect_told(const char *command, const char *key) {
     bzs_connection_destroy(other.client);
     struct bzs_mail mail = {NULL, 0, 0, false};
     bzs_mailbox_take(&loop->worker.mailbox, &mail);
-    for (size_t i = 0; i < mail.count; i++)
-        bzs_envelope_release(&mail.envelopes[i]);
+    bzs_mail_release(&mail);
     bzs_mail_deinit(&mail);
 }
 
