@@ -124,7 +124,7 @@ static void load_ahead(const struct bzd_store *store, struct bzd_cursor records)
     uint32_t count = 0;
     for (unsigned i = 0; i < RECORDS_AT_ONCE && bzd_cursor_left(&records) > 0; i++) {
         struct bzd_record record;
-        (void)bzd_record_decode(&records, &record);
+        (void)bzd_record_decode_trusted(&records, &record);
         if (record.type == BZD_RECORD_PART)
             break;
         if (!bzd_record_is_independent(record.type))
@@ -152,7 +152,7 @@ void bzd_replica_find_needs(const struct bzd_store *store, const struct bzd_wal_
                             struct bzd_replica_needs *needs) {
     for (struct bzd_cursor records = bzd_cursor_over(group->payload); bzd_cursor_left(&records) > 0;) {
         struct bzd_record record;
-        (void)bzd_record_decode(&records, &record);
+        (void)bzd_record_decode_trusted(&records, &record);
         needs->has_large_change |= bzd_record_is_large(&record);
         if (!bzd_record_is_independent(record.type)) {
             needs->needs_other_keys |= record.type != BZD_RECORD_BATCH;
@@ -172,7 +172,7 @@ static blitzdb_status apply_at_once(struct bzd_core *core, struct bzd_slice payl
     for (struct bzd_cursor records = bzd_cursor_over(payload);
          bzd_cursor_left(&records) > 0 && status == BLITZDB_OK;) {
         struct bzd_record record;
-        (void)bzd_record_decode(&records, &record);
+        (void)bzd_record_decode_trusted(&records, &record);
         status = apply_record(core, &record);
     }
     if (status != BLITZDB_OK)
@@ -217,11 +217,11 @@ static __attribute__((cold)) blitzdb_status apply_joined(struct bzd_core *core, 
     struct bzd_buffer joined = {.env = &core->env};
     struct bzd_replica_needs needs = {0};
     struct bzd_record record;
-    (void)bzd_record_decode(records, &record);
+    (void)bzd_record_decode_trusted(records, &record);
     blitzdb_status status = bzd_store_join_parts(&core->store, &record, &joined);
     const uint8_t *rest = records->at;
     while (--count > 0)
-        (void)bzd_record_decode(records, &record);
+        (void)bzd_record_decode_trusted(records, &record);
     if (status == BLITZDB_OK)
         status = bzd_buffer_append(&joined, rest, (size_t)(records->at - rest));
     if (status == BLITZDB_OK && !check_joined(&core->store, bzd_slice_of(joined.data, joined.size), &needs))
@@ -249,7 +249,7 @@ static blitzdb_status apply_changes(struct bzd_core *core, struct bzd_cursor *re
     for (uint64_t count = 0, batch_left = 0; bzd_cursor_left(records) > 0 && status == BLITZDB_OK; count++) {
         struct bzd_cursor rest = *records;
         struct bzd_record record;
-        (void)bzd_record_decode(&rest, &record);
+        (void)bzd_record_decode_trusted(&rest, &record);
         if (batch_left == 0 && count > 0 &&
             (count >= RECORDS_AT_ONCE || record.type == BZD_RECORD_PART || bzd_record_is_large(&record) ||
              is_joined_batch(&record, &rest)))
@@ -272,7 +272,7 @@ static blitzdb_status apply_changes(struct bzd_core *core, struct bzd_cursor *re
 static blitzdb_status apply_next(struct bzd_core *core, struct bzd_cursor *records) {
     struct bzd_cursor rest = *records;
     struct bzd_record first;
-    (void)bzd_record_decode(&rest, &first);
+    (void)bzd_record_decode_trusted(&rest, &first);
     if (first.type == BZD_RECORD_JOIN)
         return apply_joined(core, records, 1);
     const bool is_batch = is_joined_batch(&first, &rest);

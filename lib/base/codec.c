@@ -54,6 +54,8 @@ uint8_t bzd_cursor_u8(struct bzd_cursor *cursor) {
 }
 
 uint64_t bzd_cursor_varint(struct bzd_cursor *cursor) {
+    if (bzd_cursor_left(cursor) > 0 && *cursor->at < 0x80) /* Most numbers have one byte. */
+        return *cursor->at++;
     uint64_t number = 0;
     for (unsigned shift = 0; shift < 64; shift += 7) {
         const uint8_t *at = take(cursor, 1);

@@ -124,9 +124,9 @@ static struct bzd_slice take_ranges(struct bzd_cursor *cursor) {
     return bzd_slice_of(begin, (size_t)(end - begin));
 }
 
-/** Reads a number if the record has that field. The cursor fails if the number is greater than `most`. */
-static inline uint64_t take_number(struct bzd_cursor *cursor, unsigned has_it, uint64_t most) {
-    uint64_t number = has_it != 0 ? bzd_cursor_varint(cursor) : 0;
+/** Reads a number. The cursor fails if the number is greater than `most`. */
+static inline uint64_t take_number(struct bzd_cursor *cursor, uint64_t most) {
+    uint64_t number = bzd_cursor_varint(cursor);
     cursor->failed |= number > most;
     return number;
 }
@@ -142,42 +142,44 @@ static bool has_valid_edits(const struct bzd_record *record) {
     return type != NULL && bzd_edits_are_valid(type, record->value, record->type == BZD_RECORD_PART);
 }
 
-static inline bool decode(struct bzd_cursor *cursor, bool checks_edits, struct bzd_record *record_out) {
+/*
+ * The fields are written straight to `out`. Copying a local structure would double the time, because its wide
+ * loads would have to wait for the narrow stores before them.
+ */
+bool bzd_record_decode_trusted(struct bzd_cursor *cursor, struct bzd_record *out) {
     uint8_t type = bzd_cursor_u8(cursor);
     unsigned fields = type < sizeof fields_of ? fields_of[type] : 0;
     if (fields == 0)
         return false;
-    struct bzd_record record = {.type = (enum bzd_record_type)type};
+    *out = (struct bzd_record){.type = (enum bzd_record_type)type};
     bool has_edits = (fields & HAS_TYPE) != 0;
     if ((fields & HAS_KEY) != 0) {
-        record.keyspace =
-            (unsigned)take_number(cursor, HAS_KEY, type == BZD_RECORD_ATTACH ? 0 : BLITZDB_KEYSPACES_MAX - 1);
-        record.key = bzd_cursor_sized(cursor, BLITZDB_SIZE_MAX);
+        out->keyspace =
+            (unsigned)take_number(cursor, type == BZD_RECORD_ATTACH ? 0 : BLITZDB_KEYSPACES_MAX - 1);
+        out->key = bzd_cursor_sized(cursor, BLITZDB_SIZE_MAX);
     }
     if (has_edits)
-        record.collection = bzd_cursor_u8(cursor);
-    record.version = take_number(cursor, fields & HAS_VERSION, BZD_VERSION_MAX);
-    record.number = take_number(cursor, fields & HAS_NUMBER, greatest_number(record.type));
-    record.count = (uint32_t)take_number(cursor, fields & HAS_COUNT, UINT32_MAX);
+        out->collection = bzd_cursor_u8(cursor);
+    if ((fields & HAS_VERSION) != 0)
+        out->version = take_number(cursor, BZD_VERSION_MAX);
+    if ((fields & HAS_NUMBER) != 0)
+        out->number = take_number(cursor, greatest_number(out->type));
+    if ((fields & HAS_COUNT) != 0)
+        out->count = (uint32_t)take_number(cursor, UINT32_MAX);
     if ((fields & HAS_VALUE) != 0)
-        record.value = bzd_cursor_sized(cursor, has_edits ? UINT32_MAX : BLITZDB_SIZE_MAX);
+        out->value = bzd_cursor_sized(cursor, has_edits ? UINT32_MAX : BLITZDB_SIZE_MAX);
     if ((fields & HAS_RANGES) != 0)
-        record.value = take_ranges(cursor);
-    record.expire_at_ms = (int64_t)take_number(cursor, fields & HAS_EXPIRY, (uint64_t)BLITZDB_EXPIRE_MAX_MS);
+        out->value = take_ranges(cursor);
+    if ((fields & HAS_EXPIRY) != 0)
+        out->expire_at_ms = (int64_t)take_number(cursor, (uint64_t)BLITZDB_EXPIRE_MAX_MS);
     if (type == BZD_RECORD_ATTACH_TAIL)
-        cursor->failed |= record.keyspace != 0 || record.number - 1 >= BLITZDB_SIZE_MAX - record.value.size;
-    if (cursor->failed || (has_edits && checks_edits && !has_valid_edits(&record)))
-        return false;
-    *record_out = record;
-    return true;
+        cursor->failed |= out->keyspace != 0 || out->number - 1 >= BLITZDB_SIZE_MAX - out->value.size;
+    return !cursor->failed;
 }
 
-bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out) {
-    return decode(cursor, true, record_out);
-}
-
-bool bzd_record_decode_trusted(struct bzd_cursor *cursor, struct bzd_record *record_out) {
-    return decode(cursor, false, record_out);
+bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *out) {
+    return bzd_record_decode_trusted(cursor, out) &&
+           ((fields_of[out->type] & HAS_TYPE) == 0 || has_valid_edits(out));
 }
 
 blitzdb_status bzd_record_of_collection(const struct bzd_value *value, struct bzd_buffer *edits,

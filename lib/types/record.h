@@ -178,10 +178,10 @@ size_t bzd_record_size(const struct bzd_record *record);
 uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record);
 /** Writes the bytes of a SET record that precede its value, and returns their end. */
 uint8_t *bzd_record_encode_set_head(uint8_t *to, const struct bzd_record *set);
-/** Decodes the next record. Returns false if it is not valid, and the cursor must then not be used again. */
-bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out);
-/** Reads a record that this process has encoded. It skips the edits without checking them. */
-bool bzd_record_decode_trusted(struct bzd_cursor *cursor, struct bzd_record *record_out);
+/** Decodes the next record. Returns false if it is not valid. The cursor and `out` must then not be used. */
+bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *out);
+/** Reads a record that this process has encoded or already checked. It does not check the edits. */
+bool bzd_record_decode_trusted(struct bzd_cursor *cursor, struct bzd_record *out);
 
 /** Returns the most bytes that a range adds to a record. */
 static inline size_t bzd_record_range_size_max(struct bzd_patch patch) {
