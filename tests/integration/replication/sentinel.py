@@ -214,26 +214,34 @@ def case_group(options):
 
 
 def case_joining(options):
-    """Clients read from every replica whose link is "ok", so a member that is still joining must not have that status."""
-    with Group(options.server, size=2, election_ms=5000) as group:
-        leader, [follower] = group.leader(), group.followers()
-        client = at(leader.port)
+    """Clients read from every replica whose link is "ok", so a member that is still joining must not have that status.
+
+    A new group serves no data and promotes no newcomer until all its founders vote. Here the second founder is a read
+    replica, so the newcomer keeps joining for as long as the test needs.
+    """
+    group = Group(options.server, size=0, election_ms=500)
+    with contextlib.ExitStack() as stack:
+        stack.push(group)
+        group.members += [group.new_member() for _ in range(2)]
+        founder, replica = sorted(group.members, key=str)  # The lowest address bootstraps the group.
+        founder.arguments += ["--group", "%s,%s" % (founder, replica)]
+        replica.arguments += ["--group-join", founder.address, "--group-replica", "yes"]
+        founder.start()
+        replica.start()
+        voter = group.newcomer("--group-join", founder.address)
+        client = at(voter.port)
 
         def link_of(member):
             return listed(client, "replicas").get(member.port, {}).get(b"master-link-status")
 
-        replica = group.newcomer("--group-join", leader.address, "--group-replica", "yes")
-        until(lambda: link_of(replica) == b"ok", "a read replica is usable although it never votes")
-        voter = group.newcomer()
-        same(client.ask("SET", "a", 1), b"OK")  # This write also commits the earlier membership changes.
-        follower.pause()  # Without a quorum, the new member cannot finish joining.
-        admin = at(leader.port)
-        admin.connection.sendall(encode("CLUSTER", "MEMBER", "ADD", voter.address))
+        until(lambda: client.ask("SENTINEL", "get-master-addr-by-name", NAME), "the new member knows the leader")
         same(until(lambda: link_of(voter), "the new member is listed"), b"err")
-        follower.resume()
+
+        founder.end()
+        founder.arguments += ["--group", founder.address]
+        founder.start()
+        until(lambda: link_of(replica) == b"ok", "a read replica is usable although it never votes")
         until(lambda: link_of(voter) == b"ok", "the new member is usable")
-        for member in group.members:
-            member.kill()  # A graceful stop would wait for half an election timeout.
 
 
 class GuardedMember(SentinelMember):
