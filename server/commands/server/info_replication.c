@@ -27,14 +27,16 @@ static int64_t lag_ms(const struct bzs_group_view *view) {
     return view->current_ms != 0 ? bzs_clock_ms(BZS_LEASE_CLOCK) - view->current_ms : -1;
 }
 
-static void put_leader(const struct bzs_session *session, const struct bzs_group_view *view, bool follows,
+static void put_leader(const struct bzs_session *session, const struct bzs_group_view *view, int role,
                        struct bzs_reply *text) {
     struct bzs_endpoint leader = {.host = "?"};
-    bool is_up = bzs_session_leader_endpoint(session, view, &leader) && follows && !view->is_removed;
+    enum bzs_leader_link link = bzs_replication_leader_link(view, role);
+    bool is_up = link == BZS_LEADER_LINK_UP;
+    (void)bzs_session_leader_endpoint(session, view, &leader);
     bzs_info_put(text, "role:slave\r\nmaster_host:%s\r\nmaster_port:%d\r\n", leader.host, leader.port);
     bzs_info_put(text, "master_link_status:%s\r\nmaster_last_io_seconds_ago:%d\r\n", is_up ? "up" : "down",
                  is_up ? 0 : -1);
-    bzs_info_put_number(text, "master_sync_in_progress", view->is_loading);
+    bzs_info_put_number(text, "master_sync_in_progress", link == BZS_LEADER_LINK_SYNCING);
     bzs_info_put_number(text, "slave_read_repl_offset", view->applied);
     bzs_info_put_number(text, "slave_repl_offset", view->applied);
     if (!is_up)
@@ -112,7 +114,7 @@ void bzs_info_put_replication(const struct bzs_session *session, struct bzs_repl
     if (role >= BZS_ROLE_LEADER)
         put_followers(session, &view, text);
     else
-        put_leader(session, &view, role == BZS_ROLE_FOLLOWER, text);
+        put_leader(session, &view, role, text);
     bzs_info_put(text, "master_failover_state:%s\r\n",
                  role == BZS_ROLE_TRANSFERRING ? "failover-in-progress" : "no-failover");
     if (server->raft_status != NULL)

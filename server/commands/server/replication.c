@@ -112,14 +112,15 @@ static void reply_as_leader(const struct bzs_call *call, const struct bzs_group_
 static void reply_as_follower(const struct bzs_call *call, const struct bzs_group_view *view) {
     struct bzs_reply *reply = call->reply;
     struct bzs_endpoint leader = {.host = "?"};
-    bool has_leader = bzs_session_leader_endpoint(call->session, view, &leader);
+    enum bzs_leader_link link = bzs_replication_leader_link(view, call->server->raft_status->role);
+    (void)bzs_session_leader_endpoint(call->session, view, &leader);
     bzs_reply_array(reply, 5);
     bzs_reply_text(reply, "slave");
     bzs_reply_text(reply, leader.host);
     bzs_reply_integer(reply, leader.port);
-    bzs_reply_text(reply, !has_leader || view->is_removed ? "connect"
-                          : view->is_loading              ? "sync"
-                                                          : "connected");
+    bzs_reply_text(reply, link == BZS_LEADER_LINK_DOWN      ? "connect"
+                          : link == BZS_LEADER_LINK_SYNCING ? "sync"
+                                                            : "connected");
     bzs_reply_integer(reply, (int64_t)view->applied);
 }
 

@@ -203,6 +203,13 @@ bool bzs_replication_leader(const struct bzs_group_view *view, char address_out[
     return false;
 }
 
+enum bzs_leader_link bzs_replication_leader_link(const struct bzs_group_view *view, int role) {
+    char address[BZS_MEMBER_ADDRESS_SIZE];
+    if (view->is_removed || !bzs_replication_leader(view, address))
+        return BZS_LEADER_LINK_DOWN;
+    return view->is_loading || role != BZS_ROLE_FOLLOWER ? BZS_LEADER_LINK_SYNCING : BZS_LEADER_LINK_UP;
+}
+
 /**
  * Fills in the persistence statistics of a Raft member. The library cannot supply them, because a member
  * persists its data in the Raft log and in Raft snapshots.

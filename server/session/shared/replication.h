@@ -38,6 +38,12 @@ bool bzs_replication_is_removed(const struct bzs_server *server);
 /** Gets the leader's member address. Returns false if there is no leader. */
 bool bzs_replication_leader(const struct bzs_group_view *view, char address_out[BZS_MEMBER_ADDRESS_SIZE]);
 
+/** The state of a follower's link to the leader, as ROLE and INFO report it. */
+enum bzs_leader_link { BZS_LEADER_LINK_DOWN, BZS_LEADER_LINK_SYNCING, BZS_LEADER_LINK_UP };
+
+/** Returns the state of the link for a view from bzs_replication_view_others() and a ::bzs_role. */
+enum bzs_leader_link bzs_replication_leader_link(const struct bzs_group_view *view, int role);
+
 /** Works like bzs_keeper_status(), but on a member it reports the Raft snapshots and the Raft log. */
 blitzdb_status bzs_replication_stats(struct bzs_server *server, blitzdb *db,
                                      struct bzs_save_status *status_out);

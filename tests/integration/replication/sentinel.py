@@ -213,6 +213,14 @@ def case_group(options):
         check_failures(group)
 
 
+def own_link(client):
+    """Returns what ROLE and INFO say about a follower's link, or None if either names no leader."""
+    (_, _, port, state, _), info = client.ask("ROLE"), client.info("replication")
+    if port == 0 or info["master_port"] == "0":
+        return None
+    return state, info["master_link_status"], info["master_sync_in_progress"]
+
+
 def case_joining(options):
     """Clients read from every replica whose link is "ok", so a member that is still joining must not have that status.
 
@@ -234,7 +242,7 @@ def case_joining(options):
         def link_of(member):
             return listed(client, "replicas").get(member.port, {}).get(b"master-link-status")
 
-        until(lambda: client.ask("SENTINEL", "get-master-addr-by-name", NAME), "the new member knows the leader")
+        same(until(lambda: own_link(client), "the new member knows the leader"), (b"sync", "down", "1"))
         same(until(lambda: link_of(voter), "the new member is listed"), b"err")
 
         founder.end()
@@ -242,6 +250,7 @@ def case_joining(options):
         founder.start()
         until(lambda: link_of(replica) == b"ok", "a read replica is usable although it never votes")
         until(lambda: link_of(voter) == b"ok", "the new member is usable")
+        until(lambda: own_link(replica.client()) == (b"connected", "up", "0"), "the synchronization has ended")
 
 
 class GuardedMember(SentinelMember):
