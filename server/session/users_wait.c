@@ -19,12 +19,14 @@ static const struct bzs_suspend_reason for_reader = {
 
 static bool suspend(const struct bzs_call *call, const struct bzs_suspend_reason *reason) {
     const struct bzs_worker *worker = call->session->worker;
-    const struct bzs_group_users *users = call->server->group_users;
+    struct bzs_group_users *users = call->server->group_users;
     const int64_t now_ms = bzs_clock_ms(BZS_LEASE_CLOCK);
     if (users == NULL || worker->role_epoch.leads || !bzs_call_may_suspend(call) ||
         !bzs_group_users_are_current(users, worker->role_epoch.number, false, now_ms))
         return false;
     const int64_t until_ms = worker->tick_ms + call->server->config->group.election_ms;
+    /* An idle worker does not poll the suspension until it is woken. */
+    users->has_waiting_logins = true;
     bzs_session_suspend(
         call, (struct bzs_suspension){.reason = reason, .until_ms = until_ms, .value = (uint64_t)now_ms});
     return true;
