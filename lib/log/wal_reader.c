@@ -64,12 +64,14 @@ static blitzdb_status take_group(const struct reading *reading, const struct bzd
     if (end > reading->segment_end)
         return bzd_file_reader_corrupt(file, offset, "the group goes beyond the end of its part of the log",
                                        reading->error);
-    if (!bzd_wal_records_are_sound(group))
+    /* An earlier group is covered by the snapshot, so its checksum is enough. */
+    const bool is_wanted = group->position >= reading->source->from;
+    if (is_wanted && !bzd_wal_records_are_sound(group))
         return bzd_file_reader_corrupt(file, offset, "the checksum matches, but the records are not valid",
                                        reading->error);
     reading->tail->durable = group->durable;
     reading->tail->position = end;
-    if (group->position >= reading->source->from)
+    if (is_wanted)
         return hand_over(reading, group);
     if (end > reading->source->from)
         return bzd_file_reader_corrupt(file, offset, "the position to read from is inside this group",
