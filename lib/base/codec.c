@@ -78,6 +78,12 @@ struct bzd_slice bzd_cursor_bytes(struct bzd_cursor *cursor, uint64_t size) {
 }
 
 struct bzd_slice bzd_cursor_sized(struct bzd_cursor *cursor, uint64_t most) {
+    const uint8_t *at = cursor->at;
+    const size_t left = bzd_cursor_left(cursor);
+    if (left > 0 && *at < 0x80 && *at < left && *at <= most) { /* Most sizes have one byte. */
+        cursor->at += 1 + *at;
+        return bzd_slice_of(at + 1, *at);
+    }
     uint64_t size = bzd_cursor_varint(cursor);
     cursor->failed |= size > most;
     return bzd_cursor_bytes(cursor, size);

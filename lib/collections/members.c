@@ -109,16 +109,5 @@ blitzdb_element *bzd_members_find(const struct bzd_members *members, struct bzd_
 }
 
 blitzdb_status bzd_members_store(const struct bzd_members *members, struct bzd_value *value) {
-    struct bzd_load load = {.elements = members->elements, .count = members->count};
-    blitzdb_status status = bzd_value_load_begin(value, &load);
-    if (status == BLITZDB_OK && load.taken > 0)
-        status = bzd_value_load(value, &load);
-    for (size_t i = 0; i < members->count && load.taken < load.count && status == BLITZDB_OK; i++) {
-        const struct bzd_edit put = {.kind = BZD_EDIT_PUT, .element = members->elements[i]};
-        struct bzd_found found;
-        value->type->find(value->trees, bzd_element_name(&put.element), &found);
-        status = value->type->apply(value->trees, &put, &found);
-    }
-    bzd_value_load_end(value, &load);
-    return status;
+    return bzd_value_put_all(value, members->elements, members->count);
 }

@@ -42,7 +42,7 @@ static unsigned gather(const struct load *load, struct page_items *page) {
         bzd_tree_page_limit(load->tree->shape, load->is_one_page, source->is_compact);
     size_t size = load->is_one_page ? 0 : sizeof(struct bzd_page);
     for (unsigned i = 0; load->next + i < source->count; i++) {
-        page->items[i] = source->at(source->user, load->next + i, page->scratch[i]);
+        source->at(source->user, load->next + i, page->scratch[i], &page->items[i]);
         if (i == 0 || !is_by_hash || page->items[i].hash != page->items[i - 1].hash)
             border = i;
         const size_t next_size = size + bzd_item_weight(&page->items[i], page_flags(load), limit.blob_weight);
@@ -117,7 +117,7 @@ static __attribute__((noinline)) blitzdb_status insert_run(struct bzd_tree *tree
     size_t most = source->count - load->next;
     if (!tree->shape->is_hashed && (most = source->seek(source->user, load->next, &place)) == 0)
         return BLITZDB_NO_MEMORY;
-    items[0] = source->at(source->user, load->next, page.scratch[0]);
+    source->at(source->user, load->next, page.scratch[0], &items[0]);
     uint64_t last_hash = UINT64_MAX;
     if (tree->shape->is_hashed) {
         bzd_place_at_hash(&place, tree, items[0].hash);
@@ -129,7 +129,7 @@ static __attribute__((noinline)) blitzdb_status insert_run(struct bzd_tree *tree
     for (size_t size = bzd_page_weight(place.page, limit.blob_weight);
          count < most && place.page->head.count + count < BZD_PAGE_ITEMS; count++) {
         size += bzd_item_weight(&items[count - 1], page_flags(load), limit.blob_weight);
-        items[count] = source->at(source->user, load->next + count, page.scratch[count]);
+        source->at(source->user, load->next + count, page.scratch[count], &items[count]);
         if (size >= limit.full || items[count].hash > last_hash ||
             (items[count].hash < items->hash && place.depth > 0))
             break;

@@ -10,12 +10,15 @@
 /** The bytes of an item that a source may have to compute, because they are not stored anywhere. */
 enum { BZD_ITEM_SCRATCH = 32 };
 
+/** Makes an item, whose parts may point into `scratch`. It may be asked for the same index again. */
+typedef void (*bzd_item_at_fn)(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH],
+                               struct bzd_item *out);
+
 /** The items to add. None has a deadline. */
 struct bzd_item_source {
     size_t count;    /**< from 1 to 2^32 - 1 */
     bool is_compact; /**< The tree is to be a compact hashed tree; see place.h. */
-    /** Returns an item, whose parts may point into `scratch`. It may be asked for the same index again. */
-    struct bzd_item (*at)(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]);
+    bzd_item_at_fn at;
     const void *user;
     /**
      * Finds the insert position of item `index` in a tree that is neither empty nor hashed. Returns how many

@@ -5,6 +5,7 @@
 #include "store/compression.h"
 #include "store/flush.h"
 #include "store/patched.h"
+#include "types/value_replay.h"
 
 /** A key in its shard, which is locked and has room for it. */
 struct target {
@@ -57,7 +58,7 @@ static blitzdb_status make(struct target target, const struct bzd_record *record
     struct bzd_value value;
     bzd_value_init(&value, target.shard->home, bzd_type_at(record->collection));
     value.version = record->version;
-    blitzdb_status status = bzd_value_apply(&value, record->value);
+    blitzdb_status status = bzd_value_replay(&value, record->value);
     if (status == BLITZDB_OK)
         status = put_value(target, record, &value);
     bzd_value_release(&value);
@@ -86,7 +87,7 @@ static blitzdb_status edit(struct target target, const struct bzd_record *record
     if (edited == 0)
         return BLITZDB_NO_MEMORY;
     const uint64_t bytes_before = bzd_shard_has_views(target.shard) ? bzd_value_bytes(&value) : 0;
-    blitzdb_status status = bzd_value_apply(&value, record->value);
+    blitzdb_status status = bzd_value_replay(&value, record->value);
     value.version++;
     if (bytes_before > 0 && edited == target.ref)
         tell_views(target, record, bytes_before, &value);
@@ -197,7 +198,7 @@ static blitzdb_status add_part(struct bzd_store *store, const struct bzd_record 
     struct bzd_parts *parts = *bzd_store_parts_link(store, record->number);
     bool follows =
         parts != NULL && parts->value.type == type && bzd_value_count(&parts->value) == record->count;
-    return follows ? bzd_value_apply(&parts->value, record->value) : BLITZDB_OK;
+    return follows ? bzd_value_replay(&parts->value, record->value) : BLITZDB_OK;
 }
 
 static blitzdb_status adopt(struct bzd_store *store, const struct bzd_record *record, bool locks) {

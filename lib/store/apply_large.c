@@ -1,5 +1,7 @@
 #include "store/apply_large.h"
 
+#include "types/value_replay.h"
+
 bool bzd_record_is_large(const struct bzd_record *record) {
     if (record->type != BZD_RECORD_EDIT || record->collection != BLITZDB_TYPE_SORTED_SET)
         return record->type == BZD_RECORD_JOIN;
@@ -57,7 +59,7 @@ bool bzd_store_apply_to_copy(struct bzd_store *store, const struct bzd_record *e
     states[1].version++;
     bzd_value_retain(&states[1]);
     bool is_applied =
-        bzd_value_apply(&states[1], edit->value) == BLITZDB_OK && bzd_value_count(&states[1]) > 0;
+        bzd_value_replay(&states[1], edit->value) == BLITZDB_OK && bzd_value_count(&states[1]) > 0;
     if (is_applied) {
         bzd_rwlock_write_acquire(&shard->lock);
         is_applied = replace(shard, hash, edit, states);

@@ -17,5 +17,6 @@ target_sources(
             load.c
             value_diff.c
             value_load.c
+            value_replay.c
             record.c
             string.c)

@@ -34,16 +34,24 @@ blitzdb_status bzd_edit_append(struct bzd_buffer *edits, const struct bzd_edit *
     return BLITZDB_OK;
 }
 
-static bool decode_element(struct bzd_cursor *cursor, unsigned parts, blitzdb_element *element_out) {
-    struct bzd_slice name = bzd_cursor_sized(cursor, BLITZDB_SIZE_MAX);
-    struct bzd_slice value = {0};
-    if ((parts & BZD_PART_VALUE) != 0)
-        value = bzd_cursor_sized(cursor, BLITZDB_SIZE_MAX);
-    struct bzd_slice bits = bzd_cursor_bytes(cursor, (parts & BZD_PART_SCORE) != 0 ? 8 : 0);
-    double score = bits.size == 8 ? bzd_double_of_bits(bzd_load_u64(bits.data)) : 0;
-    uint64_t expiry = (parts & BZD_PART_EXPIRY) != 0 ? bzd_cursor_varint(cursor) : 0;
-    *element_out = (blitzdb_element){name.data, name.size, value.data, value.size, score, (int64_t)expiry};
-    return !cursor->failed && !isnan(score) && expiry <= (uint64_t)BLITZDB_EXPIRE_MAX_MS;
+/** Decodes an element into `out`, which is zeroed. */
+static bool decode_element(struct bzd_cursor *cursor, unsigned parts, blitzdb_element *out) {
+    const struct bzd_slice name = bzd_cursor_sized(cursor, BLITZDB_SIZE_MAX);
+    out->data = name.data;
+    out->size = name.size;
+    if ((parts & BZD_PART_VALUE) != 0) {
+        const struct bzd_slice value = bzd_cursor_sized(cursor, BLITZDB_SIZE_MAX);
+        out->value = value.data;
+        out->value_size = value.size;
+    }
+    if ((parts & BZD_PART_SCORE) != 0) {
+        const struct bzd_slice bits = bzd_cursor_bytes(cursor, 8);
+        if (bits.size != 8 || isnan(out->score = bzd_double_of_bits(bzd_load_u64(bits.data))))
+            return false;
+    }
+    if ((parts & BZD_PART_EXPIRY) != 0)
+        out->expire_at_ms = (int64_t)bzd_cursor_varint(cursor);
+    return !cursor->failed && (uint64_t)out->expire_at_ms <= (uint64_t)BLITZDB_EXPIRE_MAX_MS;
 }
 
 bool bzd_edit_decode(struct bzd_cursor *cursor, struct bzd_edit *edit_out) {

@@ -11,8 +11,7 @@ static bool is_compact(const struct bzd_heap *heap, unsigned type, const struct 
 }
 
 blitzdb_status bzd_load_hashed(struct bzd_tree *tree, unsigned type, struct bzd_load *load,
-                               struct bzd_item (*item_at)(const void *load, size_t index,
-                                                          uint8_t scratch[BZD_ITEM_SCRATCH])) {
+                               bzd_item_at_fn item_at) {
     const uint64_t old_count = bzd_tree_count(tree->home.heap, tree->root);
     const struct bzd_item_source source = {.count = load->taken,
                                            .is_compact =
@@ -23,5 +22,19 @@ blitzdb_status bzd_load_hashed(struct bzd_tree *tree, unsigned type, struct bzd_
     if (old_count > 0 ? old_count + load->taken > BZD_PAGE_ITEMS
                       : !source.is_compact && !bzd_tree_load_fits_page(tree, &source))
         load->order = load->by_hash;
+    return bzd_tree_load(tree, &source);
+}
+
+static size_t seek_end(const void *user, size_t index, struct bzd_place *place_out) {
+    const struct bzd_load *load = user;
+    const struct bzd_tree *tree = load->trees;
+    bzd_place_at_rank(place_out, tree,
+                      load->is_reversed ? index : bzd_tree_count(tree->home.heap, tree->root));
+    return load->count - index;
+}
+
+blitzdb_status bzd_load_at_end(struct bzd_tree *tree, const struct bzd_load *load, bzd_item_at_fn item_at) {
+    const struct bzd_item_source source = {
+        .count = load->count, .at = item_at, .user = load, .seek = seek_end};
     return bzd_tree_load(tree, &source);
 }

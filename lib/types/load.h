@@ -16,8 +16,8 @@ struct bzd_load {
     struct bzd_tree *trees; /**< the trees that are being loaded */
     size_t taken;           /**< the number of elements that are loaded */
     /*
-     * The arrays exist only for a type that has `find`, and share one allocation. The first two list the
-     * loaded elements.
+     * The arrays exist only for a type that has `find` but not `can_append`, and share one allocation. The
+     * first two list the loaded elements.
      */
     const blitzdb_element **by_hash; /**< in the order of their hashes */
     const blitzdb_element **order;   /**< in the order in which they came; `load` may change that */
@@ -45,9 +45,10 @@ static inline const blitzdb_element *bzd_load_element(const struct bzd_load *loa
     return &load->elements[load->is_reversed ? load->count - 1 - index : index];
 }
 
-/** Loads the tree of a hash or of a set. `item_at` must return the item for `load->order[index]`. */
+/** Loads the tree of a hash or of a set. `item_at` must make the item for `load->order[index]`. */
 blitzdb_status bzd_load_hashed(struct bzd_tree *tree, unsigned type, struct bzd_load *load,
-                               struct bzd_item (*item_at)(const void *load, size_t index,
-                                                          uint8_t scratch[BZD_ITEM_SCRATCH]));
+                               bzd_item_at_fn item_at);
+/** Appends all elements to a tree or, if the load is reversed, prepends them. */
+blitzdb_status bzd_load_at_end(struct bzd_tree *tree, const struct bzd_load *load, bzd_item_at_fn item_at);
 
 #endif

@@ -303,13 +303,14 @@ static void find_addresses(const struct bzd_load *load) {
     }
 }
 
-static struct bzd_item index_item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
+static void index_item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH],
+                          struct bzd_item *out) {
     const struct bzd_load *load = user;
     const size_t at = bzd_load_index(load, load->by_hash[index]);
     struct member member = member_of_element(&load->elements[at]);
     if (load->marks[at] == BZD_NAME_ADDRESS)
         member.name.data = load->addresses[at];
-    return encode_item(member, load->hashes[at], (enum bzd_name_kind)load->marks[at], scratch);
+    *out = encode_item(member, load->hashes[at], (enum bzd_name_kind)load->marks[at], scratch);
 }
 
 blitzdb_status bzd_name_index_load(const struct bzd_load *load) {

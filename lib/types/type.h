@@ -73,6 +73,11 @@ struct bzd_type {
     /** Adds the elements of a bulk load to the trees; see value_load.h. It may be NULL. */
     blitzdb_status (*load)(struct bzd_tree *trees, struct bzd_load *load);
     /**
+     * Returns true if `load` may append these elements in their given order. Only a type that sorts its
+     * elements by name has this function, and it loads no other elements.
+     */
+    bool (*can_append)(const struct bzd_tree *trees, const blitzdb_element elements[], size_t count);
+    /**
      * Returns the hash under which `find` looks for a name. If this field is NULL, bzd_heap_hash() is used.
      */
     uint32_t (*hash)(const struct bzd_heap *heap, struct bzd_slice name);

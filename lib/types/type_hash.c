@@ -141,10 +141,10 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
     return put(tree, &edit->element, found);
 }
 
-static struct bzd_item item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
+static void item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH], struct bzd_item *out) {
     const struct bzd_load *load = user;
     const blitzdb_element *field = load->order[index];
-    return (struct bzd_item){.parts = {front_of(field, false, scratch),
+    *out = (struct bzd_item){.parts = {front_of(field, false, scratch),
                                        bzd_element_name(field),
                                        {field->value, field->value_size}},
                              .hash = load->hashes[bzd_load_index(load, field)]};

@@ -9,11 +9,12 @@ static void decode_row(struct bzd_slice item, struct bzd_decoded *out) {
     out->element = (blitzdb_element){.data = item.data, .size = item.size};
 }
 
-static struct bzd_item item_of(const blitzdb_element *element, bool is_row, uint8_t *scratch) {
-    struct bzd_item item = {.parts = {bzd_element_name(element)}};
-    if (!is_row)
-        bzd_item_of_name(bzd_element_name(element), scratch, &item);
-    return item;
+static void make_item(const struct bzd_tree *tree, const blitzdb_element *element, uint8_t *scratch,
+                      struct bzd_item *out) {
+    if (tree->shape == bzd_type_json.shapes)
+        *out = (struct bzd_item){.parts = {bzd_element_name(element)}};
+    else
+        bzd_item_of_name(bzd_element_name(element), scratch, out);
 }
 
 static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, struct bzd_found *found) {
@@ -21,7 +22,8 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
     if (edit->kind == BZD_EDIT_CUT)
         return bzd_tree_cut(tree, edit->rank, edit->count);
     uint8_t scratch[BZD_INTEGER_ITEM_MAX];
-    const struct bzd_item item = item_of(&edit->element, tree->shape == bzd_type_json.shapes, scratch);
+    struct bzd_item item;
+    make_item(tree, &edit->element, scratch, &item);
     struct bzd_place place;
     bzd_place_at_rank(&place, tree,
                       edit->kind == BZD_EDIT_PUT ? bzd_tree_count(tree->home.heap, tree->root) : edit->rank);
@@ -30,28 +32,13 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
     return bzd_tree_insert(tree, &place, &item);
 }
 
-static struct bzd_item item_at(const void *load, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
-    return item_of(bzd_load_element(load, index), false, scratch);
-}
-
-static struct bzd_item row_at(const void *load, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
-    return item_of(bzd_load_element(load, index), true, scratch);
-}
-
-static size_t seek_item(const void *user, size_t index, struct bzd_place *place_out) {
+static void item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH], struct bzd_item *out) {
     const struct bzd_load *load = user;
-    const struct bzd_tree *tree = load->trees;
-    bzd_place_at_rank(place_out, tree,
-                      load->is_reversed ? index : bzd_tree_count(tree->home.heap, tree->root));
-    return load->count - index;
+    make_item(load->trees, bzd_load_element(load, index), scratch, out);
 }
 
 static blitzdb_status load_all(struct bzd_tree *tree, struct bzd_load *load) {
-    const struct bzd_item_source source = {.count = load->count,
-                                           .at = tree->shape == bzd_type_json.shapes ? row_at : item_at,
-                                           .user = load,
-                                           .seek = seek_item};
-    return bzd_tree_load(tree, &source);
+    return bzd_load_at_end(tree, load, item_at);
 }
 
 const struct bzd_type bzd_type_list = {

@@ -138,12 +138,10 @@ static uint32_t hash_of_name(const struct bzd_heap *heap, struct bzd_slice name)
     return bzd_heap_hash(heap, item.parts[1]);
 }
 
-static struct bzd_item item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
+static void item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH], struct bzd_item *out) {
     const struct bzd_load *load = user;
-    struct bzd_item item;
-    bzd_item_of_name(bzd_element_name(load->order[index]), scratch, &item);
-    item.hash = load->hashes[bzd_load_index(load, load->order[index])];
-    return item;
+    bzd_item_of_name(bzd_element_name(load->order[index]), scratch, out);
+    out->hash = load->hashes[bzd_load_index(load, load->order[index])];
 }
 
 /** Loads an empty set as an intset if the members allow that, and returns whether it did. */

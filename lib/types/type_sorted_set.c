@@ -306,11 +306,11 @@ static void sort_members(struct bzd_load *load) {
             order[i]->size, gets_index && i > 0 && order[i - 1]->score == order[i]->score, true);
 }
 
-static struct bzd_item member_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
+static void member_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH],
+                      struct bzd_item *out) {
     const struct bzd_load *load = user;
-    struct bzd_item item = item_of(member_of_element(load->order[index]), scratch);
-    item.needs_blob = load->marks[bzd_load_index(load, load->order[index])] == BZD_NAME_ADDRESS;
-    return item;
+    *out = item_of(member_of_element(load->order[index]), scratch);
+    out->needs_blob = load->marks[bzd_load_index(load, load->order[index])] == BZD_NAME_ADDRESS;
 }
 
 /**

@@ -4,6 +4,8 @@
  */
 #include "types/type_stream.h"
 
+#include "types/load.h"
+
 enum { TWO_BYTES = 0xC0, MORE_BYTES = 0xE0, LONG_MS = 0xFF, FRONT_SIZE = 1 + 4 };
 
 #define SHORT_MS ((uint64_t)BZD_ROW_ENTRY << 40)
@@ -264,12 +266,18 @@ static blitzdb_status remove_index_item(struct bzd_tree *trees, const struct bzd
     return bzd_tree_remove(&trees[1], &place);
 }
 
-static blitzdb_status put_row(struct bzd_tree *trees, const blitzdb_element *row, struct bzd_found *found) {
-    uint8_t front[FRONT_SIZE] = {0};
+static void make_item(const blitzdb_element *row, uint8_t front[FRONT_SIZE], struct bzd_item *out) {
+    front[0] = 0;
     (void)bzd_put_u32(front + 1, (uint32_t)row->size);
-    const struct bzd_item item = {.parts = {{front, has_id(row->data) ? 0 : sizeof front},
-                                            bzd_element_name(row),
-                                            {row->value, row->value_size}}};
+    *out = (struct bzd_item){.parts = {{front, has_id(row->data) ? 0 : FRONT_SIZE},
+                                       bzd_element_name(row),
+                                       {row->value, row->value_size}}};
+}
+
+static blitzdb_status put_row(struct bzd_tree *trees, const blitzdb_element *row, struct bzd_found *found) {
+    uint8_t front[FRONT_SIZE];
+    struct bzd_item item;
+    make_item(row, front, &item);
     return found->is_there ? bzd_tree_replace(trees, found->places, &item)
                            : bzd_tree_insert(trees, found->places, &item);
 }
@@ -356,6 +364,27 @@ static blitzdb_status apply(struct bzd_tree *trees, const struct bzd_edit *edit,
     return status;
 }
 
+/* -- Bulk loading ------------------------------------------------------------------------------------ */
+
+/** Pending rows are not appended in bulk, because each also needs an item in the second tree. */
+static bool can_append(const struct bzd_tree *trees, const blitzdb_element rows[], size_t count) {
+    struct bzd_place place;
+    for (size_t i = 0; i < count; i++)
+        if (is_pending(rows[i].data) ||
+            (i > 0 && bzd_slice_compare(bzd_element_name(&rows[i - 1]), bzd_element_name(&rows[i])) >= 0))
+            return false;
+    (void)seek_parts(trees, bzd_element_name(rows), bzd_slice_of(NULL, 0), &place);
+    return bzd_place_rank(&place) == bzd_tree_count(trees->home.heap, trees->root);
+}
+
+static void row_at(const void *load, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH], struct bzd_item *out) {
+    make_item(bzd_load_element(load, index), scratch, out);
+}
+
+static blitzdb_status load_all(struct bzd_tree *trees, struct bzd_load *load) {
+    return bzd_load_at_end(trees, load, row_at);
+}
+
 const struct bzd_type bzd_type_stream = {
     .name = "stream",
     .number = BLITZDB_TYPE_STREAM,
@@ -366,6 +395,8 @@ const struct bzd_type bzd_type_stream = {
     .decode = decode,
     .find = find,
     .apply = apply,
+    .load = load_all,
+    .can_append = can_append,
     .is_name = is_name,
     .length = length,
 };

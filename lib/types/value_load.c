@@ -22,6 +22,8 @@ static bool can_load(const struct bzd_value *value, const struct bzd_load *load)
     if (type->shapes->starts_compact &&
         (bzd_tree_is_compact(value->trees) || bzd_tree_is_intset(value->trees)))
         return false;
+    if (type->can_append != NULL)
+        return type->can_append(value->trees, load->elements, load->count);
     /* If the first name exists, the call probably updates elements, and each would be searched for twice. */
     if (has_element(value, load->elements))
         return false;
@@ -102,7 +104,7 @@ static bool sort_names(const struct bzd_value *value, struct bzd_load *load) {
 blitzdb_status bzd_value_load_begin(const struct bzd_value *value, struct bzd_load *load) {
     if (!can_load(value, load))
         return BLITZDB_OK;
-    if (value->type->find != NULL)
+    if (value->type->find != NULL && value->type->can_append == NULL)
         return sort_names(value, load) ? BLITZDB_OK : BLITZDB_NO_MEMORY;
     load->taken = load->count;
     return BLITZDB_OK;
@@ -112,10 +114,10 @@ blitzdb_status bzd_value_load_begin(const struct bzd_value *value, struct bzd_lo
 static __attribute__((cold)) void unload(struct bzd_value *value, const struct bzd_load *load,
                                          uint64_t old_count) {
     struct bzd_found found;
-    if (value->type->find == NULL)
+    if (load->by_hash == NULL)
         (void)bzd_tree_cut(value->trees, load->is_reversed ? 0 : old_count,
                            bzd_value_count(value) - old_count);
-    for (size_t i = 0; bzd_value_count(value) > old_count; i++) {
+    for (size_t i = 0; load->by_hash != NULL && bzd_value_count(value) > old_count; i++) {
         const struct bzd_edit removal = {.kind = BZD_EDIT_REMOVE, .element = *load->by_hash[i]};
         if (bzd_value_can_apply(value, &removal, &found))
             (void)value->type->apply(value->trees, &removal, &found);
@@ -128,5 +130,34 @@ blitzdb_status bzd_value_load(struct bzd_value *value, struct bzd_load *load) {
     const blitzdb_status status = value->type->load(value->trees, load);
     if (status != BLITZDB_OK)
         unload(value, load, old_count);
+    return status;
+}
+
+/** Returns true if few elements would share each page of a hash or set, so that a load would be slower. */
+static bool is_sparse(const struct bzd_value *value, size_t count) {
+    enum { ELEMENTS_FOR_PUT = 16 };
+    return value->trees->shape->is_hashed && count < bzd_value_count(value) / ELEMENTS_FOR_PUT;
+}
+
+blitzdb_status bzd_value_put_all(struct bzd_value *value, const blitzdb_element elements[], size_t count) {
+    const struct bzd_type *type = value->type;
+    struct bzd_load load = {.elements = elements, .count = count};
+    struct bzd_edit put = {.kind = BZD_EDIT_PUT};
+    blitzdb_status status =
+        count < LOAD_COUNT_MIN || is_sparse(value, count) ? BLITZDB_OK : bzd_value_load_begin(value, &load);
+    if (status == BLITZDB_OK && load.taken > 0)
+        status = bzd_value_load(value, &load);
+    for (size_t i = 0; i < count && load.taken < count && status == BLITZDB_OK; i++) {
+        struct bzd_found found;
+        if (bzd_load_has_taken(&load, i))
+            continue;
+        put.element = elements[i];
+        if (type->find != NULL)
+            type->find(value->trees, bzd_element_name(&elements[i]), &found);
+        if (value->trees->root == 0 && type->room != NULL)
+            found.room = type->room(elements + 1, count - 1);
+        status = type->apply(value->trees, &put, &found);
+    }
+    bzd_value_load_end(value, &load);
     return status;
 }

@@ -31,4 +31,10 @@ static inline void bzd_value_load_end(const struct bzd_value *value, struct bzd_
         bzd_free(value->trees->home.heap->arenas->env, load->by_hash);
 }
 
+/**
+ * Adds or updates elements, with a bulk load where that is faster. After a failure, the value may have some
+ * of the elements.
+ */
+blitzdb_status bzd_value_put_all(struct bzd_value *value, const blitzdb_element elements[], size_t count);
+
 #endif
