@@ -1,6 +1,5 @@
 #include "session/dispatch/execution.h"
 
-#include <string.h>
 #include <sys/uio.h>
 
 #include "blocking/wake.h"
@@ -19,16 +18,6 @@ enum { WRITE_BYTES = 64 }; /* the memory charged for a write, in addition to its
 
 /* ---- A script ---- */
 
-/** Returns true if the script's reply, which begins at `output`, contains the error of its last command. */
-static bool repeats_error(const struct bzs_execution_script *script, const struct bzs_reply *reply,
-                          uint64_t output) {
-    const struct bzs_slice last = script->last_reply;
-    const size_t begin = (size_t)(output - reply->discarded);
-    return last.size > 0 && last.data[0] == '-' && begin < reply->size &&
-           memmem(reply->data + begin, reply->size - begin, last.data + 1, last.size - strlen("-\r\n")) !=
-               NULL;
-}
-
 void bzs_execution_run_script(struct bzs_execution *execution, struct bzs_call *call) {
     struct bzs_execution_script *script = &execution->script;
     struct bzs_session *session = &execution->session;
@@ -43,13 +32,9 @@ void bzs_execution_run_script(struct bzs_execution *execution, struct bzs_call *
     session->address = execution->call->session->address;
     if (session->keyspace != keyspace)
         bzs_session_select(session, keyspace);
-    if (call->reply->errors != errors && script->error_end == execution->run.actions.size_bytes &&
-        repeats_error(script, call->reply, output)) {
+    if (call->reply->errors != errors && script->error_end == execution->run.actions.size_bytes)
         /* The error is counted as the script's own, so the command's count is dropped. */
         bzs_deferred_truncate(&execution->run.actions, script->error_begin);
-        script->error_count--;
-    }
-    call->reply->errors += script->error_count;
     if (script->is_aborted) {
         bzs_reply_truncate(call->reply, output);
         bzs_reply_error(call->reply, "ERR Script stopped: it kept everybody waiting beyond lua-time-limit");
@@ -361,8 +346,7 @@ enum bzs_script_action bzs_execution_call(struct bzs_execution *execution, const
     else if (note_error(execution, &call, 0))
         bzs_account_tally(&execution->buffers->tally, &call, &(struct bzs_command_sum){.rejected = 1});
     execution->session.in_script = false;
-    *reply_out = execution->script.last_reply = take_reply(call.reply);
-    execution->script.error_count += reply_out->size > 0 && reply_out->data[0] == '-';
+    *reply_out = take_reply(call.reply);
     verdict = bzs_execution_action(execution);
     if (verdict == BZS_SCRIPT_CONTINUE && !execution->script.wrote && reply_out->data[0] != '-' &&
         (call.command->flags & BZS_WRITE) != 0)

@@ -89,8 +89,6 @@ struct bzs_execution {
         bool is_aborted; /**< The script must end, but cannot be rolled back. */
         /** The range of the deferred actions that counts the error of the script's last command. */
         size_t error_begin, error_end;
-        uint64_t error_count;        /**< The number of the script's commands that have returned an error. */
-        struct bzs_slice last_reply; /**< The reply of the script's last command. */
     } script;
 };
 

@@ -78,17 +78,6 @@ def refusals(stage):
         same(stage.own.ask("EVAL_RO", "return redis.pcall(%s)" % call, 0), "ERR " + error)
     info = stage.own.info("commandstats", "errorstats")
     same((info["errorstat_ERR"], info["cmdstat_del"].split(",")[3]), ("count=6", "rejected_calls=1"))
-    for ending, errors, failed_scripts in (
-        ("return 1", 1, 0),
-        ("return refusal", 1, 1),
-        ("error('another')", 2, 1),
-        ("redis.call('get')", 2, 1),
-    ):
-        stage.own.ask("CONFIG", "RESETSTAT")
-        stage.own.ask("EVAL", "local refusal = redis.pcall('nothing') " + ending, 0)
-        info = stage.own.info("all")
-        same((info["errorstat_ERR"], info["total_error_replies"]), ("count=%d" % errors, str(errors)))
-        same(info["cmdstat_eval"].split(",")[4], "failed_calls=%d" % failed_scripts)
 
 
 def own_session(stage):
