@@ -116,10 +116,11 @@ void bzs_balance_end_iteration(struct bzs_loop *loop, int64_t now_ms) {
 /** Returns true if the connection is in none of the loop's queues, and has no time limit to watch. */
 static bool can_move(const struct bzs_loop *loop, const struct bzs_connection *connection) {
     const struct bzs_session *session = &connection->session;
+    const struct bzs_peer *peer = session->peer;
     return bzs_link_is_alone(&connection->active) && bzs_link_is_alone(&connection->held) &&
-           session->suspension.reason == NULL && session->authenticated && connection->tunnel == NULL &&
-           !session->wrote_as_leader && !connection->stream.is_handshaking && !loop->watches_soft_limits &&
-           !loop->worker.server->loading;
+           (peer == NULL || bzs_link_is_alone(&peer->mailed)) && session->suspension.reason == NULL &&
+           session->authenticated && connection->tunnel == NULL && !session->wrote_as_leader &&
+           !connection->stream.is_handshaking && !loop->watches_soft_limits && !loop->worker.server->loading;
 }
 
 /** Moves the socket into the epoll set of the target, whose thread may use the connection at once. */
