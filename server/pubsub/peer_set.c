@@ -9,16 +9,23 @@ static struct bzs_peer_slot *slot_at(struct bzs_peer_set *set, uint32_t index) {
     return set->mask == 0 ? &set->only : &set->slots[index & set->mask];
 }
 
+/** Returns where the search for a peer begins. A small set is a plain array in the order of joining. */
+static uint32_t first_index(const struct bzs_peer_set *set, const struct bzs_peer *peer) {
+    enum { UNHASHED_SLOTS_MAX = 8 };
+    if (set->mask < UNHASHED_SLOTS_MAX)
+        return 0;
+    /* Clients cannot choose addresses, so the hash needs no secret. */
+    const uint64_t hash = (uint64_t)(uintptr_t)peer * UINT64_C(0x9E3779B97F4A7C15);
+    return (uint32_t)((hash ^ hash >> 32) * UINT64_C(0xD6E8FEB86659FD93) >> 32) & set->mask;
+}
+
 /**
  * Returns the index of a peer's slot, or else of the empty slot for it. In a full set that lacks the peer, it
  * returns the index of another peer.
  */
 static uint32_t probe(const struct bzs_peer_set *set, const struct bzs_peer *peer) {
     const struct bzs_peer_slot *slots = bzs_peer_set_slots(set);
-    /* Clients cannot choose addresses, so the hash needs no secret. */
-    uint64_t hash = (uint64_t)(uintptr_t)peer * UINT64_C(0x9E3779B97F4A7C15);
-    hash = (hash ^ hash >> 32) * UINT64_C(0xD6E8FEB86659FD93);
-    uint32_t index = (uint32_t)(hash >> 32) & set->mask;
+    uint32_t index = first_index(set, peer);
     for (uint32_t left = set->mask; left > 0 && slots[index].peer != peer && slots[index].peer != NULL;
          left--)
         index = (index + 1) & set->mask;
