@@ -104,7 +104,7 @@ blitzdb_status bzd_check_take_all(struct bzd_check *check, struct bzd_slice payl
     blitzdb_status status = BLITZDB_OK;
     while (status == BLITZDB_OK && bzd_cursor_left(&cursor) > 0) {
         struct bzd_record record;
-        (void)bzd_record_decode_trusted(&cursor, &record); /* was found sound */
+        (void)bzd_record_decode_trusted(&cursor, &record); /* The records were already checked. */
         status = bzd_check_take(check, &record);
     }
     return status;

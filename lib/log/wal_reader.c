@@ -45,7 +45,7 @@ static blitzdb_status hand_over(const struct reading *reading, const struct bzd_
     struct bzd_cursor cursor = bzd_cursor_over(group->payload);
     while (bzd_cursor_left(&cursor) > 0) {
         struct bzd_record record;
-        (void)bzd_record_decode_trusted(&cursor, &record); /* was found sound */
+        (void)bzd_record_decode_trusted(&cursor, &record); /* The records were already checked. */
         blitzdb_status status = reading->take(reading->user, &record);
         if (status != BLITZDB_OK)
             return status;

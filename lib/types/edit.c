@@ -34,7 +34,7 @@ blitzdb_status bzd_edit_append(struct bzd_buffer *edits, const struct bzd_edit *
     return BLITZDB_OK;
 }
 
-/** Decodes an element into `out`, which is zeroed. */
+/** Decodes an element into `out`, which the caller has zeroed. */
 static bool decode_element(struct bzd_cursor *cursor, unsigned parts, blitzdb_element *out) {
     const struct bzd_slice name = bzd_cursor_sized(cursor, BLITZDB_SIZE_MAX);
     out->data = name.data;

@@ -73,8 +73,8 @@ struct bzd_type {
     /** Adds the elements of a bulk load to the trees; see value_load.h. It may be NULL. */
     blitzdb_status (*load)(struct bzd_tree *trees, struct bzd_load *load);
     /**
-     * Returns true if `load` may append these elements in their given order. Only a type that sorts its
-     * elements by name has this function, and it loads no other elements.
+     * Returns true if `load` may append these elements in their given order. If it returns false, they
+     * are added one by one. It is NULL unless the type sorts its elements by name.
      */
     bool (*can_append)(const struct bzd_tree *trees, const blitzdb_element elements[], size_t count);
     /**

@@ -74,7 +74,7 @@ struct bzs_peer {
     /** The mailbox of the session's worker. It changes only under the mutex of the mailbox that it leaves. */
     struct bzs_mailbox *_Atomic box;
     /* Guarded by the mutex of `box` */
-    uint64_t generation; /**< It equals that of `box` while envelopes for this peer wait there. */
+    uint64_t generation; /**< The generation of `box` in which this peer last got an envelope, or 0. */
     size_t queued_bytes; /**< The size of the messages of that generation. */
 };
 
@@ -100,7 +100,7 @@ const struct bzs_output_limit *bzs_peer_output_limit(const struct bzs_peer *peer
 
 /**
  * Sends a message to a client, which reads it after the replies it already has. From any thread, under any
- * lock but those of mailboxes and peers.
+ * lock but those of mailboxes and peers. A NULL message closes the client.
  * @param[in] via whose invalidation this is, if another one takes it; NULL: nobody's.
  */
 void bzs_peer_post(struct bzs_peer *peer, struct bzs_peer *via, struct bzs_message *message);

@@ -36,7 +36,7 @@ struct bzs_topic;
 struct bzs_stripe {
     _Alignas(64) pthread_rwlock_t lock;
     struct bzs_map topics;     /**< guarded by lock, as the rest */
-    size_t member_count;       /**< the sum over all topics */
+    size_t member_count;       /**< the sum over this stripe's topics */
     struct bzs_link list;      /**< all topics */
     struct bzs_link discarded; /**< the topics that wait for bzs_topics_free_discarded() */
 };
