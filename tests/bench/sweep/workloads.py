@@ -250,6 +250,7 @@ def scripts() -> Iterator[Workload]:
 def messages() -> Iterator[Workload]:
     row = partial(Workload, "pubsub", size=5, unit="subscribers", pipeline=4)
     yield row("broadcast", lambda s: f"PUBLISH all {VALUE}", subscriptions=each(lambda n: "SUBSCRIBE all"))
+    yield row("broadcast-burst", lambda s: f"PUBLISH all {VALUE}", subscriptions=each(lambda n: "SUBSCRIBE all"), pipeline=32)
     yield row("channels", lambda s: f"PUBLISH user:{s.any} {VALUE}", subscriptions=each(lambda n: f"SUBSCRIBE user:{n}"))
     yield row("patterns", lambda s: f"PUBLISH user:{s.any}:mail {VALUE}", subscriptions=each(lambda n: f"PSUBSCRIBE user:{n}:*"))
 
