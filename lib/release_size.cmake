@@ -20,7 +20,7 @@ set(rare
     "^memory/arena_drain"
     "^order/"
     "^os/(dir|env|file|fork|listing|mapping|path|temp)"
-    "^pages/tree_tidy"
+    "^pages/tree_defrag"
     "^recovery/(loader|recovery|progress)"
     "^snapshot/(backup|checkpoint|manifest|pace|retention|snapshot_)"
     "^store/(attachment|compact|key_events)"

@@ -355,7 +355,7 @@ static void replace_pair(struct bzd_index *index, struct bzd_pair_changes *chang
 }
 
 static uint64_t free_text_nodes(struct bzd_store *store, uint64_t root) {
-    return (uintptr_t)bzd_text_node_free_piece((struct bzd_text_node *)(uintptr_t)root, store->env);
+    return (uintptr_t)bzd_text_node_free_step((struct bzd_text_node *)(uintptr_t)root, store->env);
 }
 
 /** Empties the inverted index. If `may_detach` is set, large trees are queued to be freed later. */
@@ -463,7 +463,7 @@ __attribute__((cold)) void bzd_index_destroy(struct bzd_index *index) {
 }
 
 static uint64_t free_pairs(struct bzd_store *store, uint64_t root) {
-    return (uintptr_t)bzd_pairs_free_piece((struct bzd_pairs *)(uintptr_t)root, store->env);
+    return (uintptr_t)bzd_pairs_free_step((struct bzd_pairs *)(uintptr_t)root, store->env);
 }
 
 /**

@@ -164,7 +164,7 @@ static bool read_string(const struct bzd_json_node *string, struct bzd_buffer *s
                         struct bzd_slice *bytes_out) {
     if (scratch != NULL)
         return bzd_json_string(string, scratch, bytes_out) == BLITZDB_OK;
-    *bytes_out = bzd_json_piece(string, 0);
+    *bytes_out = bzd_json_chunk(string, 0);
     return bytes_out->size == bzd_json_length(string);
 }
 

@@ -72,7 +72,7 @@ blitzdb_status bzd_json_field_each_value(struct bzd_json_field *field, const uin
                                          const struct bzd_json_difference *difference, bzd_field_value_fn fn,
                                          void *user);
 /**
- * Passes all of the field's values to `fn`. A string that is stored in pieces is joined in `scratch`, and
+ * Passes all of the field's values to `fn`. A string that is stored in chunks is joined in `scratch`, and
  * every other string stays valid as long as the entry does. Returns false if memory runs out, or if a string
  * has to be joined and `scratch` is NULL.
  */

@@ -162,9 +162,9 @@ void bzd_pairs_release(struct bzd_pairs *root, const blitzdb_env *env) {
     bzd_free(env, root);
 }
 
-struct bzd_pairs *bzd_pairs_free_piece(struct bzd_pairs *root, const blitzdb_env *env) {
+struct bzd_pairs *bzd_pairs_free_step(struct bzd_pairs *root, const blitzdb_env *env) {
     if (!root->is_leaf && !root->below->children[0]->is_leaf) {
-        if (bzd_pairs_free_piece(root->below->children[root->count - 1], env) == NULL)
+        if (bzd_pairs_free_step(root->below->children[root->count - 1], env) == NULL)
             root->count--;
         if (root->count > 0)
             return root;

@@ -100,6 +100,6 @@ void bzd_pairs_release(struct bzd_pairs *root, const blitzdb_env *env);
  * Frees the last few leaves of a tree whose nodes have no other owner. Returns the root, or NULL if nothing
  * is left. The remaining tree is not valid, and may only be freed.
  */
-struct bzd_pairs *bzd_pairs_free_piece(struct bzd_pairs *root, const blitzdb_env *env);
+struct bzd_pairs *bzd_pairs_free_step(struct bzd_pairs *root, const blitzdb_env *env);
 
 #endif

@@ -115,10 +115,10 @@ static void put_index_row(struct bzd_json_editor *editor, enum bzd_edit_kind kin
 }
 
 /** Adds the rows that hold `bytes`, which are the part of a string that starts at `offset`. */
-static void put_pieces(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank, uint64_t run,
+static void put_chunks(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank, uint64_t run,
                        size_t offset, struct bzd_slice bytes) {
-    for (size_t done = 0; done < bytes.size; done += BZD_JSON_PIECE_MAX) {
-        const size_t size = bytes.size - done < BZD_JSON_PIECE_MAX ? bytes.size - done : BZD_JSON_PIECE_MAX;
+    for (size_t done = 0; done < bytes.size; done += BZD_JSON_CHUNK_MAX) {
+        const size_t size = bytes.size - done < BZD_JSON_CHUNK_MAX ? bytes.size - done : BZD_JSON_CHUNK_MAX;
         put_row(editor, kind, rank++,
                 &(struct bzd_json_row){run, 1 + offset + done, {(const uint8_t *)bytes.data + done, size}});
     }
@@ -166,7 +166,7 @@ static void move_to_run(struct bzd_json_editor *editor, const struct bzd_json_no
     editor->next_run += 2;
     put_row(editor, BZD_EDIT_PUT, 0, &(struct bzd_json_row){run, 0, {"", 0}});
     if (value->kind == BLITZDB_JSON_STRING)
-        put_pieces(editor, BZD_EDIT_PUT, 0, run, 0, bzd_slice_of(value->data, value->size));
+        put_chunks(editor, BZD_EDIT_PUT, 0, run, 0, bzd_slice_of(value->data, value->size));
     else
         put_children(editor, run, value);
     (void)bzd_put_u48(reference + 1, run);
@@ -306,7 +306,7 @@ void bzd_json_editor_extend(struct bzd_json_editor *editor, uint64_t run, size_t
     const size_t offset = editor->work.size;
     struct bzd_json_row last;
     if (!bzd_json_row_at(tree, end - 1, run, &last) || last.body.size + bytes.size > BZD_JSON_INLINE_MAX) {
-        put_pieces(editor, BZD_EDIT_INSERT, end, run, size, bytes);
+        put_chunks(editor, BZD_EDIT_INSERT, end, run, size, bytes);
         return;
     }
     bzd_json_editor_write(editor, last.body);

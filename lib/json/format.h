@@ -28,7 +28,7 @@
  *     r        1               an element of an array; its rank among these rows is its index
  *     r        2 and above     the name and the value of a member, in the order of the members
  *     r + 1    hash of a name  the number of that member, as a varint
- *     r        1 + offset      a piece of a string
+ *     r        1 + offset      a chunk of a string
  *
  * Loading does not check rows, so all code that reads them must check every size.
  */
@@ -62,7 +62,7 @@ enum {
     BZD_JSON_HEAD_MAX = 5,   /**< a tag with the longest size */
     BZD_JSON_SCALAR_MAX = 9, /**< the longest value that is neither a string nor a container */
     BZD_JSON_INLINE_MAX = 3 * 1024,
-    BZD_JSON_PIECE_MAX = 8 * 1024,
+    BZD_JSON_CHUNK_MAX = 8 * 1024,
     BZD_JSON_ELEMENT = 1,      /**< the number in the key of every row of an array */
     BZD_JSON_FIRST_MEMBER = 2, /**< the lowest number in the key of a member's row */
 };

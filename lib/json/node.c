@@ -302,7 +302,7 @@ size_t bzd_json_next_numbers(struct bzd_json_children *children, double numbers_
     return done;
 }
 
-struct bzd_slice bzd_json_piece(const struct bzd_json_node *string, size_t offset) {
+struct bzd_slice bzd_json_chunk(const struct bzd_json_node *string, size_t offset) {
     struct bzd_json_row row;
     if (string->run == 0)
         return bzd_slice_of(string->data, offset == 0 ? string->size : 0);
@@ -313,22 +313,22 @@ struct bzd_slice bzd_json_piece(const struct bzd_json_node *string, size_t offse
 
 blitzdb_status bzd_json_string(const struct bzd_json_node *string, struct bzd_buffer *scratch,
                                struct bzd_slice *bytes_out) {
-    struct bzd_slice piece = *bytes_out = bzd_json_piece(string, 0);
-    if (string->run == 0 || bzd_json_piece(string, piece.size).size == 0)
+    struct bzd_slice chunk = *bytes_out = bzd_json_chunk(string, 0);
+    if (string->run == 0 || bzd_json_chunk(string, chunk.size).size == 0)
         return BLITZDB_OK;
-    for (scratch->size = 0; piece.size > 0; piece = bzd_json_piece(string, scratch->size))
-        if (bzd_buffer_append(scratch, piece.data, piece.size) != BLITZDB_OK)
+    for (scratch->size = 0; chunk.size > 0; chunk = bzd_json_chunk(string, scratch->size))
+        if (bzd_buffer_append(scratch, chunk.data, chunk.size) != BLITZDB_OK)
             return BLITZDB_NO_MEMORY;
     *bytes_out = bzd_slice_of(scratch->data, scratch->size);
     return BLITZDB_OK;
 }
 
-/** Compares two strings of the same length, whose pieces may end at different offsets. */
+/** Compares two strings of the same length, whose chunks may end at different offsets. */
 static bool are_equal_strings(const struct bzd_json_node *a, const struct bzd_json_node *b) {
     struct bzd_slice left = {NULL, 0}, right = {NULL, 0};
     for (size_t offset = 0;;) {
-        left = left.size > 0 ? left : bzd_json_piece(a, offset);
-        right = right.size > 0 ? right : bzd_json_piece(b, offset);
+        left = left.size > 0 ? left : bzd_json_chunk(a, offset);
+        right = right.size > 0 ? right : bzd_json_chunk(b, offset);
         const size_t size = left.size < right.size ? left.size : right.size;
         if (size == 0 || memcmp(left.data, right.data, size) != 0)
             return size == 0;

@@ -64,16 +64,16 @@ static inline double bzd_json_number(const struct bzd_json_node *node) {
 
 /**
  * Returns the bytes of a string, without escapes. Only a string of more than 8 KiB, or one that has grown by
- * appending, is stored in several pieces. Such pieces are joined in `scratch`, whose contents are
+ * appending, is stored in several chunks. Such chunks are joined in `scratch`, whose contents are
  * overwritten. It may return NO_MEMORY.
  */
 blitzdb_status bzd_json_string(const struct bzd_json_node *string, struct bzd_buffer *scratch,
                                struct bzd_slice *bytes_out);
 /**
- * Returns the piece of a string that starts at `offset`, which is 0 or the end of the previous piece. After
- * the last piece it returns an empty slice.
+ * Returns the chunk of a string that starts at `offset`, which is 0 or the end of the previous chunk. After
+ * the last chunk it returns an empty slice.
  */
-struct bzd_slice bzd_json_piece(const struct bzd_json_node *string, size_t offset);
+struct bzd_slice bzd_json_chunk(const struct bzd_json_node *string, size_t offset);
 
 /**
  * Reads the next children as numbers. It stops after `count` numbers, at the end, or after a child that is

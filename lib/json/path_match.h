@@ -12,7 +12,7 @@
  *
  * A short path can visit a document an exponential number of times, so an evaluation has a budget that grows
  * with the document. These functions take no locks. They allocate memory only when a filter compares a string
- * that is stored in several pieces.
+ * that is stored in several chunks.
  */
 #ifndef BZD_JSON_PATH_H
 #define BZD_JSON_PATH_H

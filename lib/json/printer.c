@@ -90,7 +90,7 @@ void bzd_json_print_close(struct bzd_json_printer *printer, char bracket) {
 }
 
 /**
- * Checks the limits before a child or a piece of a string is printed, and returns true if printing can
+ * Checks the limits before a child or a chunk of a string is printed, and returns true if printing can
  * continue.
  */
 static bool may_continue(struct bzd_json_printer *printer, const struct bzd_json_node *parent,
@@ -104,13 +104,13 @@ static bool may_continue(struct bzd_json_printer *printer, const struct bzd_json
 
 static void put_string(struct bzd_json_printer *printer, const struct bzd_json_node *node,
                        uint64_t *rows_left) {
-    struct bzd_slice piece = bzd_slice_of(node->data, node->size);
+    struct bzd_slice chunk = bzd_slice_of(node->data, node->size);
     put_char(printer, '"');
-    put_escaped(printer, piece);
-    for (size_t offset = 0; node->run != 0 && (piece = bzd_json_piece(node, offset)).size > 0 &&
+    put_escaped(printer, chunk);
+    for (size_t offset = 0; node->run != 0 && (chunk = bzd_json_chunk(node, offset)).size > 0 &&
                             may_continue(printer, node, rows_left);
-         offset += piece.size)
-        put_escaped(printer, piece);
+         offset += chunk.size)
+        put_escaped(printer, chunk);
     put_char(printer, '"');
 }
 

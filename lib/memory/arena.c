@@ -346,7 +346,7 @@ static bool is_sparse(const struct bzd_arena *arena) {
     return held > used + used / 8;
 }
 
-__attribute__((cold)) bool bzd_arena_wants_tidying(const struct bzd_arena *arena) {
+__attribute__((cold)) bool bzd_arena_needs_defrag(const struct bzd_arena *arena) {
     return bzd_arena_is_small(arena) && is_sparse(arena) && arena->scarcity != BZD_NEARLY_FULL;
 }
 
@@ -410,7 +410,7 @@ __attribute__((cold)) bool bzd_arena_should_move(struct bzd_arena *arena, bzd_re
     if (atomic_load_explicit(&arena->is_evacuating, memory_order_relaxed))
         return bzd_arena_is_evacuated(arena, ref);
     bool is_drained = bzd_arena_drain(arena) != 0;
-    if (size > RUN_MAX || (!is_drained && (size > SMALL_MAX || !bzd_arena_wants_tidying(arena))))
+    if (size > RUN_MAX || (!is_drained && (size > SMALL_MAX || !bzd_arena_needs_defrag(arena))))
         return false;
     acquire_mutex(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));

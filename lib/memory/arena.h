@@ -150,7 +150,7 @@ bool bzd_arena_is_pinned(struct bzd_arena *arena, bzd_ref ref, size_t size);
 
 /** Whether the arena holds an eighth more than is used, and is so small that single runs are worth emptying.
  * No lock. */
-bool bzd_arena_wants_tidying(const struct bzd_arena *arena);
+bool bzd_arena_needs_defrag(const struct bzd_arena *arena);
 
 /**
  * Maps and touches the next region in advance if the arena is large and its regions are filling up, and one

@@ -5,38 +5,38 @@
 #include "memory/arena_region.h"
 
 /** Totals for the runs of one size class that are not full. `used` and `free` are numbers of blocks. */
-struct class_census {
+struct class_occupancy {
     uint64_t runs;
     uint64_t used;
     uint64_t free;
 };
 
-struct census {
-    struct class_census classes[BZD_ARENA_CLASSES];
+struct occupancy {
+    struct class_occupancy classes[BZD_ARENA_CLASSES];
     uint64_t gain_bytes;
 };
 
 typedef void (*run_fn)(struct bzd_arena *arena, struct bzd_region *region, struct bzd_run *run,
-                       struct census *census);
+                       struct occupancy *occupancy);
 
 static void visit_region(struct bzd_arena *arena, struct bzd_region *region, run_fn visit,
-                         struct census *census) {
+                         struct occupancy *occupancy) {
     for (unsigned span = 0; span < BZD_REGION_SPANS;) {
         struct bzd_run *run = &region->spans[span];
         if (run->span_count > 0 && run->class_index < BZD_ARENA_CLASSES && !bzd_run_is_full(region, run))
-            visit(arena, region, run, census);
+            visit(arena, region, run, occupancy);
         span += run->span_count > 0 ? run->span_count : 1;
     }
 }
 
 /** Visits the runs that are not full, last region first. It locks the mutex for one region at a time. */
-static void visit_runs(struct bzd_arena *arena, run_fn visit, struct census *census) {
+static void visit_runs(struct bzd_arena *arena, run_fn visit, struct occupancy *occupancy) {
     for (uint32_t index = BZD_REGION_INDEX_END; index > 0;) {
         bzd_spin_mutex_acquire(&arena->mutex);
         index = index < arena->index_end ? index : arena->index_end;
         struct bzd_region *region = index > 0 && --index > 0 ? bzd_region_find(arena, index) : NULL;
         if (region != NULL && !region->is_large)
-            visit_region(arena, region, visit, census);
+            visit_region(arena, region, visit, occupancy);
         bzd_spin_mutex_release(&arena->mutex);
     }
 }
@@ -57,8 +57,8 @@ static void set_evacuated(struct bzd_run *run, bool is_evacuated) {
 }
 
 static void count_run(struct bzd_arena *arena, struct bzd_region *region, struct bzd_run *run,
-                      struct census *census) {
-    struct class_census *sums = &census->classes[run->class_index];
+                      struct occupancy *occupancy) {
+    struct class_occupancy *sums = &occupancy->classes[run->class_index];
     bzd_region_discard_tail(arena, region, run, (size_t)run->fresh * BZD_UNIT_SIZE);
     sums->runs++;
     sums->used += run->used_count;
@@ -70,7 +70,8 @@ static void count_run(struct bzd_arena *arena, struct bzd_region *region, struct
  * fuller than the average and the other runs have room for its blocks, or if a new run would need at most
  * three quarters of its pages.
  */
-static size_t gain_of(const struct bzd_region *region, const struct bzd_run *run, struct class_census *sums) {
+static size_t gain_of(const struct bzd_region *region, const struct bzd_run *run,
+                      struct class_occupancy *sums) {
     size_t capacity = capacity_of(region, run), held = held_bytes_of(region, run);
     if (capacity <= sums->free && run->used_count * sums->runs < sums->used + sums->runs) {
         sums->free -= capacity;
@@ -84,20 +85,20 @@ static size_t gain_of(const struct bzd_region *region, const struct bzd_run *run
 }
 
 static void choose_run(struct bzd_arena *arena, struct bzd_region *region, struct bzd_run *run,
-                       struct census *census) {
+                       struct occupancy *occupancy) {
     if (!arena->is_evacuating || run->used_count == 0)
         return;
-    size_t gain = gain_of(region, run, &census->classes[run->class_index]);
+    size_t gain = gain_of(region, run, &occupancy->classes[run->class_index]);
     if (gain == 0)
         return;
-    census->gain_bytes += gain;
+    occupancy->gain_bytes += gain;
     bzd_run_unlink(arena, run);
     set_evacuated(run, true);
 }
 
 static void keep_run(struct bzd_arena *arena, struct bzd_region *region, struct bzd_run *run,
-                     struct census *census) {
-    (void)census;
+                     struct occupancy *occupancy) {
+    (void)occupancy;
     if (!run->is_evacuated)
         return;
     set_evacuated(run, false);
@@ -105,14 +106,14 @@ static void keep_run(struct bzd_arena *arena, struct bzd_region *region, struct 
 }
 
 uint64_t bzd_arena_begin_evacuation(struct bzd_arena *arena) {
-    struct census census = {0};
+    struct occupancy occupancy = {0};
     bzd_spin_mutex_acquire(&arena->mutex);
     bzd_drain_end(arena);
     arena->is_evacuating = true;
     bzd_arena_unlock(arena);
-    visit_runs(arena, count_run, &census);
-    visit_runs(arena, choose_run, &census);
-    return census.gain_bytes;
+    visit_runs(arena, count_run, &occupancy);
+    visit_runs(arena, choose_run, &occupancy);
+    return occupancy.gain_bytes;
 }
 
 void bzd_arena_end_evacuation(struct bzd_arena *arena) {

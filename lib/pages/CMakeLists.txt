@@ -13,5 +13,5 @@ target_sources(
             tree_bulk.c
             tree_check.c
             tree_common.c
-            tree_load.c
-            tree_tidy.c)
+            tree_defrag.c
+            tree_load.c)

@@ -59,14 +59,14 @@ bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms);
 int bzd_tree_show_common(const struct bzd_tree *tree, const struct bzd_tree *other,
                          int (*see)(void *user, struct bzd_slice item), void *user);
 
-/** bzd_tree_tidy() stops moving the blobs of a page once it has moved this many bytes. */
-enum { BZD_TIDY_BYTES = 128 * 1024 };
+/** bzd_tree_defrag() stops moving the blobs of a page once it has moved this many bytes. */
+enum { BZD_DEFRAG_BYTES = 128 * 1024 };
 /**
  * Defragments one page: it moves the page that holds the item at `*rank`, its blobs and the nodes above it to
  * new memory. The item must exist. A block moves only if it is not shared and bzd_arena_should_move() returns
  * true. Returns the bytes moved, and advances `*rank` to the next page.
  */
-size_t bzd_tree_tidy(struct bzd_tree *tree, uint64_t *rank);
+size_t bzd_tree_defrag(struct bzd_tree *tree, uint64_t *rank);
 
 /** Returns true if the counts, bytes, keys and deadlines of all nodes match the items. It is for tests. */
 bool bzd_tree_is_valid(const struct bzd_tree *tree);

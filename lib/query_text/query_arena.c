@@ -2,15 +2,15 @@
 
 #include "base/alloc.h"
 
-struct query_piece {
-    struct query_piece *next;
+struct query_block {
+    struct query_block *next;
     max_align_t bytes[];
 };
 
 struct owned_query {
     blitzdb_search search; /**< comes first, so that both structures have the same address */
     blitzdb_env env;       /**< a copy, because the query may outlive the database */
-    struct query_piece *pieces;
+    struct query_block *blocks;
 };
 
 blitzdb_search *bzd_query_create(const blitzdb_env *env) {
@@ -23,12 +23,12 @@ blitzdb_search *bzd_query_create(const blitzdb_env *env) {
 
 void *bzd_query_alloc(blitzdb_search *search, size_t size) {
     struct owned_query *owned = (struct owned_query *)search;
-    struct query_piece *piece = bzd_alloc_zeroed(&owned->env, sizeof *piece + size);
-    if (piece == NULL)
+    struct query_block *block = bzd_alloc_zeroed(&owned->env, sizeof *block + size);
+    if (block == NULL)
         return NULL;
-    piece->next = owned->pieces;
-    owned->pieces = piece;
-    return piece->bytes;
+    block->next = owned->blocks;
+    owned->blocks = block;
+    return block->bytes;
 }
 
 void blitzdb_search_destroy(blitzdb_search *search) {
@@ -36,10 +36,10 @@ void blitzdb_search_destroy(blitzdb_search *search) {
         return;
     struct owned_query *owned = (struct owned_query *)search;
     const blitzdb_env env = owned->env;
-    while (owned->pieces != NULL) {
-        struct query_piece *piece = owned->pieces;
-        owned->pieces = piece->next;
-        bzd_free(&env, piece);
+    while (owned->blocks != NULL) {
+        struct query_block *block = owned->blocks;
+        owned->blocks = block->next;
+        bzd_free(&env, block);
     }
     bzd_free(&env, owned);
 }

@@ -7,15 +7,15 @@
 /* The unit of these costs is the time that it takes to move one byte. */
 enum { COST_BUCKET = 16, COST_ENTRY = 256, COST_PAGE = 1024 };
 /* One step of compaction empties this many runs of entries that are marked for evacuation. */
-enum { RUNS_PER_PIECE = 4 };
+enum { RUNS_PER_STEP = 4 };
 enum { COLLECTS_MAX = 2, SLACK_MIN = 512 * 1024 };
 /*
  * A pass reads every key, and writers keep creating unused memory. So while there are writes, compaction
- * skips one round of maintenance for every PIECES_PER_REST pieces that the last pass took.
+ * skips one round of maintenance for every STEPS_PER_REST steps that the last pass took.
  */
-enum { PIECES_PER_REST = 64 };
+enum { STEPS_PER_REST = 64 };
 
-struct piece {
+struct compaction_step {
     struct bzd_compaction *at;
     struct bzd_shard *shard;
     uint32_t entries_seen; /**< the number of entries visited in the current bucket */
@@ -26,15 +26,15 @@ struct piece {
  * Moves the blob of a large string if its arena asks for that. Returns false if this step of compaction has
  * used up its budget. If the allocation fails, the blob stays where it is.
  */
-static bool tidy_string(struct piece *piece, uint8_t *block) {
-    const struct bzd_home home = piece->shard->home;
+static bool defrag_string(struct compaction_step *step, uint8_t *block) {
+    const struct bzd_home home = step->shard->home;
     struct bzd_string_blob *blob = bzd_entry_blob(block);
-    if (piece->cost >= BZD_TIDY_BYTES)
+    if (step->cost >= BZD_DEFRAG_BYTES)
         return false;
     if (!bzd_string_blob_should_move(home.heap, blob))
         return true;
     struct bzd_string_blob *moved = bzd_string_blob_create(home, bzd_string_blob_value(blob), blob->size);
-    piece->cost += blob->size;
+    step->cost += blob->size;
     if (moved != NULL) {
         bzd_entry_set_blob(block, moved);
         bzd_string_blob_release(home.heap, blob);
@@ -43,56 +43,56 @@ static bool tidy_string(struct piece *piece, uint8_t *block) {
 }
 
 /** Continues to compact a collection or a large string, and returns true if that value is finished. */
-static bool tidy_value(struct piece *piece, bzd_ref ref) {
-    struct bzd_compaction *at = piece->at;
+static bool defrag_value(struct compaction_step *step, bzd_ref ref) {
+    struct bzd_compaction *at = step->at;
     struct bzd_value value;
-    uint8_t *block = bzd_arena_at(piece->shard->arena, ref);
+    uint8_t *block = bzd_arena_at(step->shard->arena, ref);
     if (bzd_entry_is_compressed(block))
         return true;
     if (bzd_entry_is_string(block))
-        return tidy_string(piece, block);
-    bzd_shard_value(piece->shard, ref, &value);
-    while (at->tree < BZD_TREES_MAX && piece->cost < BZD_TIDY_BYTES) {
+        return defrag_string(step, block);
+    bzd_shard_value(step->shard, ref, &value);
+    while (at->tree < BZD_TREES_MAX && step->cost < BZD_DEFRAG_BYTES) {
         struct bzd_tree *tree = &value.trees[at->tree];
         if (at->rank < bzd_tree_count(tree->home.heap, tree->root)) {
-            piece->cost += COST_PAGE + bzd_tree_tidy(tree, &at->rank);
+            step->cost += COST_PAGE + bzd_tree_defrag(tree, &at->rank);
         } else {
             at->tree++;
             at->rank = 0;
         }
     }
-    bzd_shard_anchor(piece->shard, ref, &value);
+    bzd_shard_anchor(step->shard, ref, &value);
     return at->tree == BZD_TREES_MAX;
 }
 
 /**
- * Works like tidy_value(), but skips a value that a secondary index covers while a query may be reading it.
+ * Works like defrag_value(), but skips a value that a secondary index covers while a query may be reading it.
  */
-static bool tidy_unread(struct piece *piece, bzd_ref ref) {
-    struct bzd_guard *guard = bzd_shard_guard(piece->shard);
-    if (guard == NULL || !bzd_shard_guards(piece->shard, ref))
-        return tidy_value(piece, ref);
+static bool defrag_unread(struct compaction_step *step, bzd_ref ref) {
+    struct bzd_guard *guard = bzd_shard_guard(step->shard);
+    if (guard == NULL || !bzd_shard_guards(step->shard, ref))
+        return defrag_value(step, ref);
     bzd_rwlock_write_acquire(guard->lock);
-    bool is_through = guard->readers > 0 || tidy_value(piece, ref);
+    bool is_done = guard->readers > 0 || defrag_value(step, ref);
     bzd_rwlock_write_release(guard->lock);
-    return is_through;
+    return is_done;
 }
 
 static void prefetch_entry(void *user, bzd_ref ref) {
-    const struct piece *piece = user;
-    bzd_prefetch(bzd_arena_at(piece->shard->arena, ref));
+    const struct compaction_step *step = user;
+    bzd_prefetch(bzd_arena_at(step->shard->arena, ref));
 }
 
 static void visit(void *user, bzd_ref ref) {
-    struct piece *piece = user;
-    if (piece->entries_seen++ != piece->at->entries_done)
+    struct compaction_step *step = user;
+    if (step->entries_seen++ != step->at->entries_done)
         return;
-    piece->cost += COST_ENTRY;
-    if (bzd_entry_has_anchor(bzd_arena_at(piece->shard->arena, ref)) && !tidy_unread(piece, ref))
+    step->cost += COST_ENTRY;
+    if (bzd_entry_has_anchor(bzd_arena_at(step->shard->arena, ref)) && !defrag_unread(step, ref))
         return;
-    piece->at->entries_done++;
-    piece->at->tree = 0;
-    piece->at->rank = 0;
+    step->at->entries_done++;
+    step->at->tree = 0;
+    step->at->rank = 0;
 }
 
 static bool reads_values_of(const struct bzd_compaction *at, uint32_t bucket) {
@@ -103,31 +103,31 @@ static bool reads_values_of(const struct bzd_compaction *at, uint32_t bucket) {
  * Continues to compact the current bucket. It reads the entries only if the bucket may hold a collection or a
  * large string, so a pass is short if most keys are small strings.
  */
-static void tidy_bucket(struct piece *piece, const struct bzd_table *table) {
-    struct bzd_compaction *at = piece->at;
-    piece->entries_seen = 0;
-    piece->cost += COST_BUCKET;
+static void defrag_bucket(struct compaction_step *step, const struct bzd_table *table) {
+    struct bzd_compaction *at = step->at;
+    step->entries_seen = 0;
+    step->cost += COST_BUCKET;
     if (reads_values_of(at, at->bucket + 1))
-        bzd_table_visit_bucket(table, at->bucket + 1, prefetch_entry, piece);
+        bzd_table_visit_bucket(table, at->bucket + 1, prefetch_entry, step);
     if (reads_values_of(at, at->bucket))
-        bzd_table_visit_bucket(table, at->bucket, visit, piece);
-    if (at->entries_done >= piece->entries_seen) {
+        bzd_table_visit_bucket(table, at->bucket, visit, step);
+    if (at->entries_done >= step->entries_seen) {
         at->bucket++;
         at->entries_done = 0;
     }
 }
 
 /** Continues to compact a shard, and returns true if the shard is finished. */
-static bool tidy_shard(struct piece *piece) {
-    struct bzd_compaction *at = piece->at;
-    struct bzd_shard *shard = piece->shard;
+static bool defrag_shard(struct compaction_step *step) {
+    struct bzd_compaction *at = step->at;
+    struct bzd_shard *shard = step->shard;
     bzd_rwlock_write_acquire(&shard->lock);
     if (at->partition == NULL)
         at->partition = &shard->first;
-    while (at->partition != NULL && piece->cost < BZD_TIDY_BYTES) {
+    while (at->partition != NULL && step->cost < BZD_DEFRAG_BYTES) {
         const struct bzd_partition *partition = at->partition;
         if (partition->collections > 0 && at->bucket < partition->table.bucket_count) {
-            tidy_bucket(piece, &partition->table);
+            defrag_bucket(step, &partition->table);
         } else {
             at->partition = bzd_partition_next(partition);
             at->bucket = at->entries_done = 0;
@@ -137,12 +137,12 @@ static bool tidy_shard(struct piece *piece) {
     return at->partition == NULL;
 }
 
-/** Returns the held but unused bytes of the heap's arenas for which bzd_arena_wants_tidying() is true. */
+/** Returns the held but unused bytes of the heap's arenas for which bzd_arena_needs_defrag() is true. */
 static uint64_t slack_of(const struct bzd_heap *heap) {
     uint64_t bytes = 0;
     for (const struct bzd_arena *arena = heap->arenas; arena < heap->arenas + BZD_HEAP_ARENAS; arena++) {
         uint64_t used = arena->used_bytes, held = arena->held_bytes;
-        bytes += bzd_arena_wants_tidying(arena) && held > used ? held - used : 0;
+        bytes += bzd_arena_needs_defrag(arena) && held > used ? held - used : 0;
     }
     return bytes;
 }
@@ -164,8 +164,8 @@ static bool was_written(struct bzd_compaction *at, const struct bzd_store *store
 }
 
 static bool rests(struct bzd_compaction *at, const struct bzd_store *store) {
-    at->pieces = was_written(at, store) && at->pieces > PIECES_PER_REST ? at->pieces - PIECES_PER_REST : 0;
-    return at->pieces > 0;
+    at->steps = was_written(at, store) && at->steps > STEPS_PER_REST ? at->steps - STEPS_PER_REST : 0;
+    return at->steps > 0;
 }
 
 /**
@@ -174,12 +174,12 @@ static bool rests(struct bzd_compaction *at, const struct bzd_store *store) {
  */
 static bool move_entry(void *user, const struct bzd_spot *spot, bzd_ref ref) {
     (void)user;
-    return bzd_arena_is_evacuated(spot->shard->arena, ref) && bzd_shard_tidy(spot->shard, spot->hash, ref);
+    return bzd_arena_is_evacuated(spot->shard->arena, ref) && bzd_shard_defrag(spot->shard, spot->hash, ref);
 }
 
 /** Empties the next few evacuated runs of entries, and returns true if none is left. */
 static bool move_entries(struct bzd_compaction *at, struct bzd_store *store) {
-    for (unsigned runs = 0; runs < RUNS_PER_PIECE && at->arena < BZD_ENTRY_ARENAS;) {
+    for (unsigned runs = 0; runs < RUNS_PER_STEP && at->arena < BZD_ENTRY_ARENAS;) {
         struct bzd_arena *arena = &store->arenas[at->arena];
         at->run = bzd_arena_next_evacuated(arena, at->run);
         if (at->run == 0) {
@@ -192,29 +192,30 @@ static bool move_entries(struct bzd_compaction *at, struct bzd_store *store) {
     return at->arena == BZD_ENTRY_ARENAS;
 }
 
-bool bzd_compact_piece(struct bzd_compaction *at, struct bzd_store *store) {
-    struct piece piece = {.at = at};
+bool bzd_compact_step(struct bzd_compaction *at, struct bzd_store *store) {
+    struct compaction_step step = {.at = at};
     if (at->moves_entries && !move_entries(at, store))
         return false;
     for (; !at->skips_values && at->shard < store->shard_count; at->shard++) {
-        piece.shard = &store->shards[at->shard];
-        if (!tidy_shard(&piece))
+        step.shard = &store->shards[at->shard];
+        if (!defrag_shard(&step))
             return false;
     }
     return true;
 }
 
-uint64_t bzd_compact_pieces(const struct bzd_store *store, uint64_t entry_bytes, uint64_t value_bytes) {
+uint64_t bzd_compact_estimate_steps(const struct bzd_store *store, uint64_t entry_bytes,
+                                    uint64_t value_bytes) {
     enum { TABLE_BYTES_PER_KEY = 12 };
     uint64_t cost = value_bytes > 0 ? value_bytes + store->table_claim / TABLE_BYTES_PER_KEY * COST_ENTRY : 0;
     for (unsigned i = 0; i < BZD_HEAP_ARENAS && value_bytes > 0; i++)
         cost += 2 * store->heap.arenas[i].used_bytes;
-    return entry_bytes / RUNS_PER_PIECE / BZD_SPAN_SIZE + cost / BZD_TIDY_BYTES + 1;
+    return entry_bytes / RUNS_PER_STEP / BZD_SPAN_SIZE + cost / BZD_DEFRAG_BYTES + 1;
 }
 
 static void go_on(struct bzd_compaction *at, struct bzd_store *store) {
-    at->pieces++;
-    if (!bzd_compact_piece(at, store))
+    at->steps++;
+    if (!bzd_compact_step(at, store))
         return;
     for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
         bzd_arena_end_drain(&store->heap.arenas[i], bzd_arena_drain(&store->heap.arenas[i]));

@@ -5,7 +5,7 @@
  *
  * When an arena of the heap holds much more memory than is used, a *pass* goes through all collections, and
  * moves a few pages each time it holds a shard's lock. Pages that it misses because the data changes
- * meanwhile are left for a later pass. The work under one acquisition of the lock is a *piece*. Shared pages
+ * meanwhile are left for a later pass. The work under one acquisition of the lock is a *step*. Shared pages
  * are never moved. Under a memory limit, a pass may first move the entries out of the *runs* (groups of
  * equal-sized blocks) that an arena has marked for evacuation. It finds those entries in the runs themselves
  * (run_entries.h), so other keys cost nothing.
@@ -32,8 +32,8 @@ struct bzd_compaction {
     unsigned tree;         /**< the current tree of the next entry */
     uint64_t rank;         /**< the next rank in that tree */
     uint64_t slack_bytes;  /**< the minimum of held but unused memory since the last pass */
-    /** During a pass, this counts the pieces done. Afterwards it counts down to delay the next pass. */
-    uint32_t pieces;
+    /** During a pass, this counts the steps done. Afterwards it counts down to delay the next pass. */
+    uint32_t steps;
     uint64_t writes; /**< the store's count of writes when it was last read */
 };
 
@@ -48,11 +48,12 @@ bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, boo
  * Does one step of a compaction pass that the caller has begun. Returns true if the pass is complete. The
  * caller holds no lock.
  */
-bool bzd_compact_piece(struct bzd_compaction *at, struct bzd_store *store);
+bool bzd_compact_step(struct bzd_compaction *at, struct bzd_store *store);
 /**
- * Estimates the number of pieces, at least 1, of a pass that frees the given numbers of bytes in the arenas
+ * Estimates the number of steps, at least 1, of a pass that frees the given numbers of bytes in the arenas
  * of entries and in the heap.
  */
-uint64_t bzd_compact_pieces(const struct bzd_store *store, uint64_t entry_bytes, uint64_t value_bytes);
+uint64_t bzd_compact_estimate_steps(const struct bzd_store *store, uint64_t entry_bytes,
+                                    uint64_t value_bytes);
 
 #endif

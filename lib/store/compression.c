@@ -6,21 +6,21 @@
 #include "store/dictionary_training.h"
 
 enum {
-    /* Work is measured in bytes that are converted. A piece takes at most half a millisecond or so. */
-    COST_PER_PIECE = 32 * 1024,
+    /* Work is measured in bytes that are converted. A step takes at most half a millisecond or so. */
+    COST_PER_STEP = 32 * 1024,
     COST_OF_ENTRY = 32,
     COST_OF_CONVERSION = 256,
     RECOMPRESSION_SLOWNESS = 4, /* Recompressing a byte costs this many times as much. */
     CELLS_PER_COST = 32,
-    CELLS_PER_STEP = 4096,
-    PIECES_PER_ROUND = 8,
+    CELLS_PER_SEARCH = 4096,
+    STEPS_PER_ROUND = 8,
     BUCKETS_PER_STEP = 8,
     CHAIN_MAX = 64, /* The hash is keyed, so no bucket has more entries in practice. */
     /* Writers help with a stage only while it saves, on average, one byte for this many units of work. */
     COST_PER_SAVED_BYTE = 512,
-    WASTE_BEFORE_EVICTION = 8 * COST_PER_PIECE,
-    WASTE_BEFORE_REFUSAL = 64 * COST_PER_PIECE,
-    WASTE_PER_WRITE = COST_PER_PIECE / 32, /* Each write is allowed this much, in case savings improved. */
+    WASTE_BEFORE_EVICTION = 8 * COST_PER_STEP,
+    WASTE_BEFORE_REFUSAL = 64 * COST_PER_STEP,
+    WASTE_PER_WRITE = COST_PER_STEP / 32, /* Each write is allowed this much, in case savings improved. */
     NEAR_LIMIT_SHARE = 4,
     RETRY_S = 10,
     COOLING_S = 60,
@@ -48,9 +48,9 @@ static uint64_t collect_chain(struct chain *chain, const struct bzd_table *table
     return bzd_table_scan(table, cursor, add_to_chain, chain);
 }
 
-/* -- One piece --------------------------------------------------------------------------------------- */
+/* -- One step ---------------------------------------------------------------------------------------- */
 
-struct compression_piece {
+struct compression_step {
     struct bzd_store *store;
     struct bzd_shard *shard;
     enum bzd_compression_stage stage;
@@ -96,121 +96,121 @@ static bool must_compress(const struct bzd_store *store) {
  * dictionary saves more. After a change of codec, it is allowed only while the second stage keeps saving
  * memory.
  */
-static bool is_migration_useful(const struct compression_piece *piece, const struct bzd_entry *entry) {
-    const struct bzd_dictionaries *all = &piece->store->dictionaries;
-    return piece->stage == BZD_RECOMPRESS && (all->wasted_work[BZD_RECOMPRESS] < WASTE_BEFORE_EVICTION ||
-                                              memcmp(&all->slots[entry->dictionary - 1].codec,
-                                                     &piece->use.codec, sizeof piece->use.codec) == 0);
+static bool is_migration_useful(const struct compression_step *step, const struct bzd_entry *entry) {
+    const struct bzd_dictionaries *all = &step->store->dictionaries;
+    return step->stage == BZD_RECOMPRESS &&
+           (all->wasted_work[BZD_RECOMPRESS] < WASTE_BEFORE_EVICTION ||
+            memcmp(&all->slots[entry->dictionary - 1].codec, &step->use.codec, sizeof step->use.codec) == 0);
 }
 
 /** Compresses an entry with the current dictionary. It returns CONDITION_FAILED if that gains nothing. */
-static blitzdb_status try_to_compress(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
+static blitzdb_status try_to_compress(struct compression_step *step, uint64_t hash, bzd_ref ref,
                                       const struct bzd_entry *entry) {
-    if (piece->use.number == 0 || !bzd_compressible_read(&piece->value, piece->shard, entry))
+    if (step->use.number == 0 || !bzd_compressible_read(&step->value, step->shard, entry))
         return BLITZDB_CONDITION_FAILED;
-    const size_t size = piece->value.bytes.size,
+    const size_t size = step->value.bytes.size,
                  stored_size = entry->dictionary != 0 ? entry->value.size : size;
     const struct bzd_compression_mode mode = {
-        .dictionary = piece->use.number,
-        .is_thorough = piece->stage == BZD_RECOMPRESS && bzd_is_worth_recompressing(&piece->use.codec, size),
-        .may_grow = entry->dictionary != piece->use.number &&
-                    (is_migration_useful(piece, entry) || is_below_limit(piece->store, 0))};
-    piece->cost += (COST_OF_CONVERSION + size) * (mode.is_thorough ? RECOMPRESSION_SLOWNESS : 1);
-    if (is_shared_value(piece->shard, entry)) { /* Retry later, because unsharing does not mark the key. */
-        bzd_candidates_defer(bzd_shard_partition(piece->shard, entry->keyspace)->candidates, hash);
-        piece->store->dictionaries.has_shared = true;
+        .dictionary = step->use.number,
+        .is_thorough = step->stage == BZD_RECOMPRESS && bzd_is_worth_recompressing(&step->use.codec, size),
+        .may_grow = entry->dictionary != step->use.number &&
+                    (is_migration_useful(step, entry) || is_below_limit(step->store, 0))};
+    step->cost += (COST_OF_CONVERSION + size) * (mode.is_thorough ? RECOMPRESSION_SLOWNESS : 1);
+    if (is_shared_value(step->shard, entry)) { /* Retry later, because unsharing does not mark the key. */
+        bzd_candidates_defer(bzd_shard_partition(step->shard, entry->keyspace)->candidates, hash);
+        step->store->dictionaries.has_shared = true;
         return BLITZDB_BUSY;
     }
     const blitzdb_status status =
-        bzd_shard_compress(piece->shard, hash, ref, &piece->value, mode, &piece->scratch);
+        bzd_shard_compress(step->shard, hash, ref, &step->value, mode, &step->scratch);
     if (status == BLITZDB_OK)
-        piece->saved_bytes += (int64_t)stored_size - (int64_t)piece->scratch.size;
+        step->saved_bytes += (int64_t)stored_size - (int64_t)step->scratch.size;
     /* A key that is often given values that do not shrink becomes hot, and is then left alone for a while. */
     if (status == BLITZDB_CONDITION_FAILED)
-        bzd_shard_vote(piece->shard, entry);
+        bzd_shard_vote(step->shard, entry);
     return status;
 }
 
-static blitzdb_status try_to_decompress(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
+static blitzdb_status try_to_decompress(struct compression_step *step, uint64_t hash, bzd_ref ref,
                                         const struct bzd_entry *entry) {
     const size_t size = bzd_compressed_plain_size(entry);
-    if (bzd_store_claimed_bytes(piece->store) + size > piece->ceiling_bytes &&
-        !is_migration_useful(piece, entry))
+    if (bzd_store_claimed_bytes(step->store) + size > step->ceiling_bytes &&
+        !is_migration_useful(step, entry))
         return BLITZDB_MEMORY_LIMIT;
-    piece->cost += COST_OF_CONVERSION + size / 4;
-    if (piece->stage == BZD_RECOMPRESS)
-        piece->saved_bytes -= (int64_t)(size - entry->value.size);
-    return bzd_shard_decompress(piece->shard, hash, &ref);
+    step->cost += COST_OF_CONVERSION + size / 4;
+    if (step->stage == BZD_RECOMPRESS)
+        step->saved_bytes -= (int64_t)(size - entry->value.size);
+    return bzd_shard_decompress(step->shard, hash, &ref);
 }
 
-static void request_second_stage(struct compression_piece *piece, struct bzd_candidates *candidates) {
+static void request_second_stage(struct compression_step *step, struct bzd_candidates *candidates) {
     candidates->has_pending[BZD_RECOMPRESS] = true;
-    piece->shard->compression[BZD_RECOMPRESS].has_candidates = true;
+    step->shard->compression[BZD_RECOMPRESS].has_candidates = true;
 }
 
 /**
  * Compresses an entry with the current dictionary, and returns true on success. If the value does not shrink,
  * this tries to make the entry plain, and returns false.
  */
-static bool apply_dictionary(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
+static bool apply_dictionary(struct compression_step *step, uint64_t hash, bzd_ref ref,
                              const struct bzd_entry *entry) {
-    blitzdb_status status = try_to_compress(piece, hash, ref, entry);
+    blitzdb_status status = try_to_compress(step, hash, ref, entry);
     if (status == BLITZDB_OK)
         return true;
     if (status == BLITZDB_CONDITION_FAILED && entry->dictionary != 0)
-        status = try_to_decompress(piece, hash, ref, entry);
+        status = try_to_decompress(step, hash, ref, entry);
     if (status != BLITZDB_OK && status != BLITZDB_CONDITION_FAILED && status != BLITZDB_BUSY)
-        piece->store->dictionaries.has_leftover = true;
+        step->store->dictionaries.has_leftover = true;
     return false;
 }
 
 /** Compresses or decompresses an entry according to the rules in compression.h. */
-static void examine_in_first_stage(struct compression_piece *piece, struct bzd_candidates *candidates,
+static void examine_in_first_stage(struct compression_step *step, struct bzd_candidates *candidates,
                                    uint64_t hash, bzd_ref ref, const struct bzd_entry *entry) {
-    struct bzd_dictionaries *all = &piece->store->dictionaries;
-    if (piece->use.codec.train != NULL && bzd_candidates_is_hot(candidates, hash)) {
+    struct bzd_dictionaries *all = &step->store->dictionaries;
+    if (step->use.codec.train != NULL && bzd_candidates_is_hot(candidates, hash)) {
         all->has_hot = true;
-        if (entry->dictionary != 0 && try_to_decompress(piece, hash, ref, entry) != BLITZDB_OK)
+        if (entry->dictionary != 0 && try_to_decompress(step, hash, ref, entry) != BLITZDB_OK)
             bzd_candidates_forget(candidates, hash); /* Further uses can make the key hot again. */
         return;
     }
-    if (piece->use.codec.train != NULL && (piece->use.number == 0 || piece->use.number == entry->dictionary))
+    if (step->use.codec.train != NULL && (step->use.number == 0 || step->use.number == entry->dictionary))
         return;
-    const bool is_deferred = piece->use.number != 0 && entry->dictionary != 0 && is_near_limit(piece->store);
-    if (is_deferred || (apply_dictionary(piece, hash, ref, entry) &&
-                        bzd_is_worth_recompressing(&piece->use.codec, piece->value.bytes.size)))
-        request_second_stage(piece, candidates);
+    const bool is_deferred = step->use.number != 0 && entry->dictionary != 0 && is_near_limit(step->store);
+    if (is_deferred || (apply_dictionary(step, hash, ref, entry) &&
+                        bzd_is_worth_recompressing(&step->use.codec, step->value.bytes.size)))
+        request_second_stage(step, candidates);
 }
 
-static void examine_in_second_stage(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
+static void examine_in_second_stage(struct compression_step *step, uint64_t hash, bzd_ref ref,
                                     const struct bzd_entry *entry) {
-    if (entry->dictionary == 0 || piece->use.number == 0)
+    if (entry->dictionary == 0 || step->use.number == 0)
         return;
-    if (entry->dictionary != piece->use.number) {
-        piece->store->dictionaries.is_migrating = true;
-        (void)apply_dictionary(piece, hash, ref, entry);
-    } else if (bzd_is_worth_recompressing(&piece->use.codec, bzd_compressed_plain_size(entry))) {
-        (void)try_to_compress(piece, hash, ref, entry);
+    if (entry->dictionary != step->use.number) {
+        step->store->dictionaries.is_migrating = true;
+        (void)apply_dictionary(step, hash, ref, entry);
+    } else if (bzd_is_worth_recompressing(&step->use.codec, bzd_compressed_plain_size(entry))) {
+        (void)try_to_compress(step, hash, ref, entry);
     }
 }
 
-static void examine_cell(struct compression_piece *piece, const struct bzd_partition *partition,
+static void examine_cell(struct compression_step *step, const struct bzd_partition *partition,
                          uint32_t cell) {
     struct bzd_candidates *candidates = partition->candidates;
-    const uint8_t bits = bzd_candidates_take(candidates, piece->stage, cell);
+    const uint8_t bits = bzd_candidates_take(candidates, step->stage, cell);
     struct chain chain;
     (void)collect_chain(&chain, &partition->table, cell);
     for (size_t i = 0; i < chain.count; i++) {
         struct bzd_entry entry;
         bzd_entry_decode_general(bzd_arena_at(chain.arena, chain.refs[i]), &entry);
-        const uint64_t hash = bzd_store_hash(piece->store, entry.keyspace, entry.key);
-        piece->cost += COST_OF_ENTRY;
+        const uint64_t hash = bzd_store_hash(step->store, entry.keyspace, entry.key);
+        step->cost += COST_OF_ENTRY;
         if ((hash & (candidates->cell_count - 1)) != cell || (bzd_candidate_bit(hash) & bits) == 0)
             continue;
-        if (piece->stage == BZD_COMPRESS)
-            examine_in_first_stage(piece, candidates, hash, chain.refs[i], &entry);
+        if (step->stage == BZD_COMPRESS)
+            examine_in_first_stage(step, candidates, hash, chain.refs[i], &entry);
         else
-            examine_in_second_stage(piece, hash, chain.refs[i], &entry);
+            examine_in_second_stage(step, hash, chain.refs[i], &entry);
     }
 }
 
@@ -218,8 +218,8 @@ static void examine_cell(struct compression_piece *piece, const struct bzd_parti
  * Allocates new candidates for a partition if they are missing or no longer match the size of its table.
  * Returns false if the partition has no key to examine.
  */
-static bool begin_partition(struct compression_piece *piece, struct bzd_partition *partition) {
-    struct bzd_shard_compression *passes = piece->shard->compression;
+static bool begin_partition(struct compression_step *step, struct bzd_partition *partition) {
+    struct bzd_shard_compression *passes = step->shard->compression;
     const struct bzd_table *table = &partition->table;
     if (table->entry_count == 0)
         return false;
@@ -230,44 +230,44 @@ static bool begin_partition(struct compression_piece *piece, struct bzd_partitio
                 passes[stage].cell = 0;
     }
     if (partition->candidates == NULL) {
-        piece->store->dictionaries.has_leftover = true;
+        step->store->dictionaries.has_leftover = true;
         return false;
     }
-    return passes[piece->stage].cell > 0 ||
-           atomic_exchange(&partition->candidates->has_pending[piece->stage], false);
+    return passes[step->stage].cell > 0 ||
+           atomic_exchange(&partition->candidates->has_pending[step->stage], false);
 }
 
-/** A piece ends early if the arena needs a new region, to avoid that region's page faults under the lock. */
-static bool is_piece_over(const struct compression_piece *piece) {
-    return piece->cost >= COST_PER_PIECE || bzd_arena_wants_region(piece->shard->arena);
+/** A step ends early if the arena needs a new region, to avoid that region's page faults under the lock. */
+static bool is_step_over(const struct compression_step *step) {
+    return step->cost >= COST_PER_STEP || bzd_arena_wants_region(step->shard->arena);
 }
 
 /** Continues the pass over a partition, and returns true when it has ended. */
-static bool continue_partition(struct compression_piece *piece, struct bzd_partition *partition) {
-    uint32_t *cell = &piece->shard->compression[piece->stage].cell;
-    piece->cost += COST_OF_ENTRY;
-    if (!begin_partition(piece, partition))
+static bool continue_partition(struct compression_step *step, struct bzd_partition *partition) {
+    uint32_t *cell = &step->shard->compression[step->stage].cell;
+    step->cost += COST_OF_ENTRY;
+    if (!begin_partition(step, partition))
         return true;
     const struct bzd_candidates *candidates = partition->candidates;
     do {
         const uint32_t left = candidates->cell_count - *cell;
-        const uint32_t end = *cell + (left < CELLS_PER_STEP ? left : CELLS_PER_STEP);
-        const uint32_t next = bzd_candidates_skip(candidates, piece->stage, *cell, end);
-        piece->cost += 1 + (next - *cell) / CELLS_PER_COST;
+        const uint32_t end = *cell + (left < CELLS_PER_SEARCH ? left : CELLS_PER_SEARCH);
+        const uint32_t next = bzd_candidates_skip(candidates, step->stage, *cell, end);
+        step->cost += 1 + (next - *cell) / CELLS_PER_COST;
         *cell = next;
         if (next < end)
-            examine_cell(piece, partition, (*cell)++);
-    } while (*cell < candidates->cell_count && !is_piece_over(piece));
+            examine_cell(step, partition, (*cell)++);
+    } while (*cell < candidates->cell_count && !is_step_over(step));
     return *cell == candidates->cell_count;
 }
 
-static void continue_shard(struct compression_piece *piece) {
-    struct bzd_shard_compression *pass = &piece->shard->compression[piece->stage];
+static void continue_shard(struct compression_step *step) {
+    struct bzd_shard_compression *pass = &step->shard->compression[step->stage];
     if (pass->partition == NULL && atomic_exchange(&pass->has_candidates, false)) {
-        pass->partition = &piece->shard->first;
+        pass->partition = &step->shard->first;
         pass->cell = 0;
     }
-    while (pass->partition != NULL && !is_piece_over(piece) && continue_partition(piece, pass->partition)) {
+    while (pass->partition != NULL && !is_step_over(step) && continue_partition(step, pass->partition)) {
         pass->partition = bzd_partition_next(pass->partition);
         pass->cell = 0;
     }
@@ -280,7 +280,7 @@ static bool has_candidates(const struct bzd_shard *shard, enum bzd_compression_s
 
 /** Adds `work`, which may be negative, to a stage's `wasted_work`. An update lost in a race does no harm. */
 static void add_waste(struct bzd_dictionaries *all, enum bzd_compression_stage stage, int64_t work) {
-    enum { WASTE_MAX = WASTE_BEFORE_REFUSAL + COST_PER_PIECE };
+    enum { WASTE_MAX = WASTE_BEFORE_REFUSAL + COST_PER_STEP };
     const int64_t sum = all->wasted_work[stage] + work;
     all->wasted_work[stage] = sum < 0 ? 0 : (uint32_t)(sum < WASTE_MAX ? sum : WASTE_MAX);
 }
@@ -288,33 +288,33 @@ static void add_waste(struct bzd_dictionaries *all, enum bzd_compression_stage s
 /**
  * Does one step of compression in the next shard that has candidate keys. Returns false if no shard has any.
  */
-static bool do_piece(struct bzd_store *store, enum bzd_compression_stage stage, uint64_t ceiling_bytes) {
+static bool do_step(struct bzd_store *store, enum bzd_compression_stage stage, uint64_t ceiling_bytes) {
     struct bzd_dictionaries *all = &store->dictionaries;
-    struct compression_piece piece = {.store = store,
-                                      .stage = stage,
-                                      .ceiling_bytes = ceiling_bytes,
-                                      .value.buffer.env = store->env,
-                                      .scratch.env = store->env};
-    for (uint32_t i = 0, first = all->next_shard; i < store->shard_count && piece.shard == NULL; i++)
+    struct compression_step step = {.store = store,
+                                    .stage = stage,
+                                    .ceiling_bytes = ceiling_bytes,
+                                    .value.buffer.env = store->env,
+                                    .scratch.env = store->env};
+    for (uint32_t i = 0, first = all->next_shard; i < store->shard_count && step.shard == NULL; i++)
         if (has_candidates(&store->shards[(first + i) % store->shard_count], stage))
-            piece.shard = &store->shards[(first + i) % store->shard_count];
-    if (piece.shard == NULL) {
+            step.shard = &store->shards[(first + i) % store->shard_count];
+    if (step.shard == NULL) {
         all->wasted_work[stage] = 0;
         return false;
     }
-    all->next_shard = piece.shard->index + 1;
-    (void)bzd_arena_prepare(piece.shard->arena); /* Mapping memory is too slow for the time under the lock. */
-    bzd_rwlock_write_acquire(&piece.shard->lock);
+    all->next_shard = step.shard->index + 1;
+    (void)bzd_arena_prepare(step.shard->arena); /* Mapping memory is too slow for the time under the lock. */
+    bzd_rwlock_write_acquire(&step.shard->lock);
     const bool may_work = all->holds == 0;
-    bzd_dictionaries_acquire(all, must_compress(store), &piece.use);
+    bzd_dictionaries_acquire(all, must_compress(store), &step.use);
     if (may_work)
-        continue_shard(&piece);
-    bzd_rwlock_write_release(&piece.shard->lock);
-    bzd_dictionaries_release(all, &piece.use);
-    all->work_done += piece.cost;
-    add_waste(all, stage, (int64_t)piece.cost - COST_PER_SAVED_BYTE * piece.saved_bytes);
-    bzd_buffer_deinit(&piece.value.buffer);
-    bzd_buffer_deinit(&piece.scratch);
+        continue_shard(&step);
+    bzd_rwlock_write_release(&step.shard->lock);
+    bzd_dictionaries_release(all, &step.use);
+    all->work_done += step.cost;
+    add_waste(all, stage, (int64_t)step.cost - COST_PER_SAVED_BYTE * step.saved_bytes);
+    bzd_buffer_deinit(&step.value.buffer);
+    bzd_buffer_deinit(&step.scratch);
     return may_work;
 }
 
@@ -409,18 +409,18 @@ bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes) {
     const bool may_retry = store->dictionaries.has_leftover && claimed + claimed / 64 < ceiling_bytes &&
                            !bzd_compression_has_work(store);
     renew(store, false, may_retry);
-    unsigned pieces = 0;
-    while (pieces < PIECES_PER_ROUND && do_piece(store, BZD_COMPRESS, ceiling_bytes))
-        pieces++;
-    const bool has_caught_up_with_writes = pieces > 0 && pieces < PIECES_PER_ROUND;
-    while (pieces < PIECES_PER_ROUND && do_piece(store, BZD_RECOMPRESS, ceiling_bytes))
-        pieces++;
+    unsigned steps = 0;
+    while (steps < STEPS_PER_ROUND && do_step(store, BZD_COMPRESS, ceiling_bytes))
+        steps++;
+    const bool has_caught_up_with_writes = steps > 0 && steps < STEPS_PER_ROUND;
+    while (steps < STEPS_PER_ROUND && do_step(store, BZD_RECOMPRESS, ceiling_bytes))
+        steps++;
     /*
      * While writes arrive, recompression waits for later rounds, because the values may change again. The
      * move to a new dictionary does not wait.
      */
     const bool has_more = atomic_exchange(&store->dictionaries.is_migrating, false) ||
-                          (pieces == PIECES_PER_ROUND && !has_caught_up_with_writes);
+                          (steps == STEPS_PER_ROUND && !has_caught_up_with_writes);
     store->dictionaries.has_backlog = has_more && !is_near_limit(store);
     return has_more;
 }
@@ -436,9 +436,9 @@ static bool prepare_dictionary(struct bzd_store *store) {
  * Does one step of compression, unless the stage has recently wasted too much work. A pass visits the keys in
  * the order of their hashes, so the rest of the pass would probably save as little.
  */
-static bool do_useful_piece(struct bzd_store *store, enum bzd_compression_stage stage, uint32_t waste_max) {
+static bool do_useful_step(struct bzd_store *store, enum bzd_compression_stage stage, uint32_t waste_max) {
     if (store->dictionaries.wasted_work[stage] < waste_max)
-        return do_piece(store, stage, 0);
+        return do_step(store, stage, 0);
     add_waste(&store->dictionaries, stage, -WASTE_PER_WRITE);
     return false;
 }
@@ -447,9 +447,9 @@ bool bzd_compression_step(struct bzd_store *store, bool may_evict) {
     if (!prepare_dictionary(store) && !must_compress(store))
         return false;
     if (may_evict)
-        return do_useful_piece(store, BZD_COMPRESS, WASTE_BEFORE_EVICTION);
-    return do_useful_piece(store, BZD_COMPRESS, WASTE_BEFORE_REFUSAL) ||
-           do_useful_piece(store, BZD_RECOMPRESS, WASTE_BEFORE_REFUSAL) || bzd_compression_cool(store);
+        return do_useful_step(store, BZD_COMPRESS, WASTE_BEFORE_EVICTION);
+    return do_useful_step(store, BZD_COMPRESS, WASTE_BEFORE_REFUSAL) ||
+           do_useful_step(store, BZD_RECOMPRESS, WASTE_BEFORE_REFUSAL) || bzd_compression_cool(store);
 }
 
 /**
@@ -460,8 +460,8 @@ bool bzd_compression_step(struct bzd_store *store, bool may_evict) {
 static void compress_all(struct bzd_store *store, uint64_t goal_bytes) {
     bool has_worked = false;
     while (prepare_dictionary(store) &&
-           (do_piece(store, BZD_COMPRESS, UINT64_MAX) ||
-            (bzd_store_claimed_bytes(store) > goal_bytes && do_piece(store, BZD_RECOMPRESS, UINT64_MAX))))
+           (do_step(store, BZD_COMPRESS, UINT64_MAX) ||
+            (bzd_store_claimed_bytes(store) > goal_bytes && do_step(store, BZD_RECOMPRESS, UINT64_MAX))))
         has_worked = true;
     if (has_worked)
         renew(store, true, false);

@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief Compresses the stored values a piece at a time, and decompresses those that must be plain.
+ * @brief Compresses the stored values a step at a time, and decompresses those that must be plain.
  *
  * A write always stores a plain value, and marks its key as a candidate (candidates.h), unless it patches
  * a part of a large plain string in place. A transaction that may change a compressed value makes it plain
- * first, so no writer knows about compression. A *piece* examines a few candidates of one shard under its
+ * first, so no writer knows about compression. A *step* examines a few candidates of one shard under its
  * write lock, and gives each the form that it should have:
  *
  *     plain        if the key is hot, if an index covers it, or if there is no codec and enough memory
@@ -43,8 +43,8 @@ static inline bool bzd_compression_has_backlog(const struct bzd_store *store) {
  */
 bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes);
 /**
- * Does one piece of compression for a write that would exceed the memory limit. Returns false if nothing is
- * left, or if the recent pieces have saved too little. With `may_evict`, the write can evict keys instead, so
+ * Does one step of compression for a write that would exceed the memory limit. Returns false if nothing is
+ * left, or if the recent steps have saved too little. With `may_evict`, the write can evict keys instead, so
  * this gives up sooner, leaves hot values plain, and recompresses nothing.
  */
 bool bzd_compression_step(struct bzd_store *store, bool may_evict);

@@ -4,9 +4,9 @@
 #include "base/prefetch.h"
 
 enum {
-    FEW_KEYS = 256,         /* Up to this many keys are removed one by one, under the locks. */
-    BUCKETS_PER_PIECE = 16, /* about a hundred entries */
-    BYTES_PER_PIECE = 1 << 20,
+    FEW_KEYS = 256,        /* Up to this many keys are removed one by one, under the locks. */
+    BUCKETS_PER_STEP = 16, /* about a hundred entries */
+    BYTES_PER_STEP = 1 << 20,
 };
 
 /** A table that belongs to no partition any more, or a tree. Buckets are freed from the last to the first. */
@@ -129,13 +129,13 @@ static bool detach_table(struct bzd_store *store, struct bzd_shard *shard, struc
     return true;
 }
 
-bool bzd_flush_detach_tree(struct bzd_store *store, bzd_free_tree_fn free_piece, uint64_t root,
+bool bzd_flush_detach_tree(struct bzd_store *store, bzd_free_tree_fn free_step, uint64_t root,
                            uint64_t bytes) {
     struct bzd_detached *detached = bzd_alloc(store->env, sizeof *detached);
     if (detached == NULL)
         return false;
     *detached =
-        (struct bzd_detached){.free_tree = free_piece, .root = root, .readers = 1, .counted_bytes = bytes};
+        (struct bzd_detached){.free_tree = free_step, .root = root, .readers = 1, .counted_bytes = bytes};
     store->table_claim += bytes;
     store->detached.table_bytes += bytes;
     bzd_flush_release(store, detached);
@@ -164,7 +164,7 @@ static void remove_each(struct bzd_store *store, struct bzd_shard *shard, struct
  * is open the keys are removed one by one anyway, because the view can then count their size exactly.
  */
 static bool has_large_values(const struct bzd_store *store) {
-    return store->views == NULL && heap_bytes(store) > BYTES_PER_PIECE;
+    return store->views == NULL && heap_bytes(store) > BYTES_PER_STEP;
 }
 
 /** Empties one keyspace, and returns the bytes of the entries that it has detached. */
@@ -241,11 +241,11 @@ static void free_entry(void *user, bzd_ref ref) {
 /** Frees the entries of the last few buckets that have any, and returns their bytes. */
 static uint64_t free_buckets(struct bzd_store *store, struct bzd_detached *detached) {
     struct freeing freeing = {.shard = detached->shard};
-    uint32_t end = detached->buckets_left, begin = end > BUCKETS_PER_PIECE ? end - BUCKETS_PER_PIECE : 0;
+    uint32_t end = detached->buckets_left, begin = end > BUCKETS_PER_STEP ? end - BUCKETS_PER_STEP : 0;
     bzd_table_prefetch_buckets(&detached->table, begin, end);
     for (uint32_t bucket = begin; bucket < end; bucket++)
         bzd_table_visit_bucket(&detached->table, bucket, prefetch_entry, &freeing);
-    while (detached->buckets_left > begin && freeing.bytes < BYTES_PER_PIECE)
+    while (detached->buckets_left > begin && freeing.bytes < BYTES_PER_STEP)
         bzd_table_visit_bucket(&detached->table, --detached->buckets_left, free_entry, &freeing);
     store->detached.keys -= freeing.keys;
     store->detached.freed_keys += freeing.keys;
@@ -272,7 +272,7 @@ static uint64_t free_rest(struct bzd_store *store, struct bzd_detached *detached
  * The detached tables are freed in round-robin order. No arena's mutex is then held for long, so writers do
  * not wait long for it.
  */
-uint64_t bzd_flush_free_piece(struct bzd_store *store) {
+uint64_t bzd_flush_free_step(struct bzd_store *store) {
     if (!bzd_flush_is_pending(store))
         return 0;
     bzd_mutex_acquire(&store->detached.mutex);
@@ -295,9 +295,9 @@ uint64_t bzd_flush_free_piece(struct bzd_store *store) {
     return bytes;
 }
 
-uint64_t bzd_flush_await_piece(struct bzd_store *store) {
+uint64_t bzd_flush_await_step(struct bzd_store *store) {
     uint64_t bytes;
-    while ((bytes = bzd_flush_free_piece(store)) == 0 && bzd_flush_is_pending(store))
+    while ((bytes = bzd_flush_free_step(store)) == 0 && bzd_flush_is_pending(store))
         bzd_thread_yield();
     return bytes;
 }
@@ -307,7 +307,7 @@ void bzd_flush_free_all(struct bzd_store *store) {
         return;
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
         bzd_arena_begin_sweep(&store->arenas[i]);
-    while (bzd_flush_await_piece(store) > 0)
+    while (bzd_flush_await_step(store) > 0)
         continue;
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++) {
         bzd_arena_end_sweep(&store->arenas[i]);

@@ -2,8 +2,8 @@
  * @file
  * @brief Empties keyspaces in a time that does not depend on their size.
  *
- * A flush has two steps. Under all write locks it *detaches* the tables from their partitions, which makes
- * the keys invisible. Afterwards any thread frees the detached tables and their entries, in short pieces and
+ * A flush has two phases. Under all write locks it *detaches* the tables from their partitions, which makes
+ * the keys invisible. Afterwards any thread frees the detached tables and their entries, in short steps and
  * without the lock of any shard. Their memory counts towards the limit until then.
  *
  * A few small keys are simply removed one by one. So are the keys of a table, if the small structure that
@@ -27,7 +27,7 @@ typedef uint64_t (*bzd_free_tree_fn)(struct bzd_store *store, uint64_t root);
  * Queues a tree of an index or of ordered keys to be freed like a detached table. Until then its `bytes`
  * count as bytes of tables. Returns false if there is no memory, and the caller then still owns the tree.
  */
-bool bzd_flush_detach_tree(struct bzd_store *store, bzd_free_tree_fn free_piece, uint64_t root,
+bool bzd_flush_detach_tree(struct bzd_store *store, bzd_free_tree_fn free_step, uint64_t root,
                            uint64_t bytes);
 
 /** Moves the detached tables of one list to the end of another. */
@@ -49,12 +49,12 @@ static inline bool bzd_flush_is_pending(const struct bzd_store *store) {
 }
 
 /** Frees about a hundred detached entries and returns their bytes, or 0 if it has found no work. */
-uint64_t bzd_flush_free_piece(struct bzd_store *store);
+uint64_t bzd_flush_free_step(struct bzd_store *store);
 /**
- * Works like bzd_flush_free_piece(), but if other threads are working on all remaining tables, it waits until
+ * Works like bzd_flush_free_step(), but if other threads are working on all remaining tables, it waits until
  * a table is available or none is left.
  */
-uint64_t bzd_flush_await_piece(struct bzd_store *store);
+uint64_t bzd_flush_await_step(struct bzd_store *store);
 /** Frees detached tables until none is left, and waits for those that other threads are freeing. */
 void bzd_flush_free_all(struct bzd_store *store);
 

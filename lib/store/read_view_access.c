@@ -281,8 +281,8 @@ static bool has_backlog(const struct bzd_view_backlog *backlog, bool takes_all) 
     return backlog->partitions != NULL || backlog->has_full_chunk || (takes_all && backlog->chunks != NULL);
 }
 
-/** Moves the next piece of a backlog into the batch. A chunk that is not full yet comes last. */
-static void drain_piece(struct scan *scan, struct bzd_view_backlog *backlog) {
+/** Moves the next part of a backlog into the batch. A chunk that is not full yet comes last. */
+static void drain_step(struct scan *scan, struct bzd_view_backlog *backlog) {
     struct bzd_view_partition *partition = backlog->partitions;
     struct bzd_view_chunk *first = backlog->chunks;
     if (backlog->has_full_chunk) {
@@ -317,7 +317,7 @@ static void drain_shard(struct scan *scan, uint32_t index, bool takes_all) {
     bzd_rwlock_read_acquire(&scan->shard->lock);
     scan->status = bzd_read_view_status(scan->view);
     while (has_backlog(backlog, takes_all) && !is_full(scan) && scan->batch->size < enough)
-        drain_piece(scan, backlog);
+        drain_step(scan, backlog);
     bzd_rwlock_read_release(&scan->shard->lock);
 }
 

@@ -520,7 +520,7 @@ void bzd_shard_count_evicted(struct bzd_shard *shard) {
     bzd_counter_add(&shard->evicted, 1);
 }
 
-__attribute__((cold)) bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
+__attribute__((cold)) bool bzd_shard_defrag(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
     struct bzd_partition *partition = partition_of(shard, ref);
     if (is_followed(shard, partition)) {

@@ -285,7 +285,7 @@ void bzd_shard_count_evicted(struct bzd_shard *shard);
  * Moves an entry to a new block, for compaction. Returns false if the entry could not be moved, for example
  * for lack of memory, which is harmless.
  */
-bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref);
+bool bzd_shard_defrag(struct bzd_shard *shard, uint64_t hash, bzd_ref ref);
 /** Does one step of resizing the table of a keyspace. Returns true if more steps remain. */
 bool bzd_shard_maintain(struct bzd_shard *shard, unsigned keyspace);
 /** Enters a partition into the schedule with the time that bzd_partition_due_ms() returns. */

@@ -44,9 +44,9 @@ void bzd_text_node_release(struct bzd_text_node *root, const blitzdb_env *env) {
     bzd_free(env, root);
 }
 
-struct bzd_text_node *bzd_text_node_free_piece(struct bzd_text_node *root, const blitzdb_env *env) {
+struct bzd_text_node *bzd_text_node_free_step(struct bzd_text_node *root, const blitzdb_env *env) {
     if (root->height > 1 && root->count > 0) {
-        if (bzd_text_node_free_piece(bzd_text_node_children(root)[root->count - 1], env) == NULL)
+        if (bzd_text_node_free_step(bzd_text_node_children(root)[root->count - 1], env) == NULL)
             root->count--;
         return root;
     }

@@ -68,6 +68,6 @@ void bzd_text_node_release(struct bzd_text_node *root, const blitzdb_env *env);
  * Frees the last few leaves of a tree whose nodes are not shared. Returns the root, or NULL if nothing is
  * left. The remaining tree can only be freed.
  */
-struct bzd_text_node *bzd_text_node_free_piece(struct bzd_text_node *root, const blitzdb_env *env);
+struct bzd_text_node *bzd_text_node_free_step(struct bzd_text_node *root, const blitzdb_env *env);
 
 #endif

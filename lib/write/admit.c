@@ -15,7 +15,7 @@ static blitzdb_status admit_to_section(const blitzdb *db, size_t growth) {
     if (growth == 0 || section->passes_limit || bzd_evict_has_room(section->core, growth))
         return BLITZDB_OK;
     /* The section may have flushed a keyspace to make room, so free the flushed keys now. */
-    while (bzd_flush_await_piece(&section->core->store) > 0 && !bzd_evict_has_room(section->core, growth))
+    while (bzd_flush_await_step(&section->core->store) > 0 && !bzd_evict_has_room(section->core, growth))
         continue;
     bool may_grow = bzd_evict_has_room(section->core, growth) ||
                     (section->may_grow && bzd_evict_can_make_room(section->core, growth));

@@ -91,7 +91,7 @@ struct bzd_reclaim {
     uint64_t limit_bytes;   /**< the limit that the other fields belong to */
     uint64_t last_bytes;    /**< the footprint after the last write that helped */
     uint64_t planned_claim; /**< the claimed bytes when runs were last chosen */
-    uint64_t piece_credit;  /**< what each piece of compaction adds to `threshold_bytes` */
+    uint64_t step_credit;   /**< what each step of compaction adds to `threshold_bytes` */
     uint64_t credit_left;   /**< what the rest of the pass may add to the threshold */
     bool has_passed;        /**< A pass has ended, and the memory that it freed is not used up yet. */
     unsigned plans_left;    /**< the compaction plans that may still follow the last compression */

@@ -307,7 +307,7 @@ static blitzdb_status evict_some(struct hunt *hunt) {
  */
 static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t demand, uint64_t owed) {
     for (uint64_t freed = 0; freed <= owed && !fits(core, limit, demand);) {
-        uint64_t bytes = bzd_flush_await_piece(&core->store);
+        uint64_t bytes = bzd_flush_await_step(&core->store);
         if (bytes == 0)
             bytes = bzd_heap_collect(&core->store.heap);
         if (bytes == 0) /* Another thread may have freed the last piece meanwhile. */

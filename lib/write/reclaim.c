@@ -12,8 +12,8 @@ enum {
     TOLERANCE_MIN = 128 * 1024,
     /* Eviction keeps 1/MARGIN_SHARE of the limit free, so that normal fragmentation causes no compaction. */
     MARGIN_SHARE = 200,
-    STEP_SHARE = 4,     /* A gain or growth below tolerance / STEP_SHARE is not worth a pass. */
-    OVERHEAD_SHARE = 3, /* The overhead is at most 1/OVERHEAD_SHARE of the limit. */
+    INCREMENT_SHARE = 4, /* A gain or growth below tolerance / INCREMENT_SHARE is not worth a pass. */
+    OVERHEAD_SHARE = 3,  /* The overhead is at most 1/OVERHEAD_SHARE of the limit. */
     NEARLY_FULL_SHARE = 8,
     SLACK_SHARE = 16,            /* After compression, slack above data / SLACK_SHARE starts a pass. */
     PLANS_AFTER_COMPRESSION = 4, /* Each pass empties only below-average runs, so several are needed. */
@@ -40,8 +40,8 @@ static __attribute__((noinline)) uint64_t tolerance_of(uint64_t bytes) {
     return larger(bytes / TOLERANCE_SHARE, TOLERANCE_MIN);
 }
 
-static uint64_t step_of(uint64_t bytes) {
-    return tolerance_of(bytes) / STEP_SHARE;
+static uint64_t increment_of(uint64_t bytes) {
+    return tolerance_of(bytes) / INCREMENT_SHARE;
 }
 
 static uint64_t ceiling_of(uint64_t limit) {
@@ -134,7 +134,7 @@ static void free_spares(struct bzd_core *core) {
  */
 static uint64_t credit_of(const struct bzd_core *core, uint64_t scale) {
     uint64_t excess = minus(footprint_of(core), ceiling_of(core->reclaim.limit_bytes));
-    return larger(minus(tolerance_of(scale), excess), step_of(scale) / 2);
+    return larger(minus(tolerance_of(scale), excess), increment_of(scale) / 2);
 }
 
 /**
@@ -146,7 +146,7 @@ static void plan(struct bzd_core *core) {
     struct bzd_store *store = &core->store;
     free_spares(core);
     uint64_t slack = slack_of(core);
-    uint64_t scale = larger(reclaim->limit_bytes, footprint_of(core)), gain_min = step_of(scale) / 2;
+    uint64_t scale = larger(reclaim->limit_bytes, footprint_of(core)), gain_min = increment_of(scale) / 2;
     uint64_t entry_gain = begin_evacuation(store->arenas, BZD_ENTRY_ARENAS, gain_min);
     uint64_t value_gain = begin_evacuation(store->heap.arenas, BZD_HEAP_ARENAS, gain_min);
     bool moves_entries = entry_gain >= gain_min, moves_values = value_gain >= gain_min;
@@ -157,8 +157,8 @@ static void plan(struct bzd_core *core) {
                                             .moves_entries = moves_entries,
                                             .skips_values = !moves_values};
     reclaim->credit_left = credit_of(core, scale);
-    reclaim->piece_credit =
-        reclaim->credit_left / bzd_compact_pieces(store, entry_gain, moves_values ? value_gain : 0);
+    reclaim->step_credit =
+        reclaim->credit_left / bzd_compact_estimate_steps(store, entry_gain, moves_values ? value_gain : 0);
 }
 
 static void end_pass(struct bzd_core *core) {
@@ -176,8 +176,8 @@ static void end_pass(struct bzd_core *core) {
  */
 static void continue_pass(struct bzd_core *core) {
     struct bzd_reclaim *reclaim = &core->reclaim;
-    uint64_t credit = smaller(reclaim->piece_credit, reclaim->credit_left), slack = slack_of(core);
-    bool is_complete = bzd_compact_piece(&reclaim->pass, &core->store);
+    uint64_t credit = smaller(reclaim->step_credit, reclaim->credit_left), slack = slack_of(core);
+    bool is_complete = bzd_compact_step(&reclaim->pass, &core->store);
     uint64_t freed = minus(slack, slack_of(core));
     reclaim->credit_left -= credit;
     uint64_t lowest = reclaim->limit_bytes - tolerance_of(reclaim->limit_bytes);
@@ -211,13 +211,13 @@ static bool follow_limit(struct bzd_core *core) {
 }
 
 /**
- * Raises the threshold, so that the footprint may grow by one step before the next compaction pass is
+ * Raises the threshold, so that the footprint may grow by one increment before the next compaction pass is
  * planned.
  */
 static void rest(struct bzd_core *core, uint64_t demand) {
     uint64_t footprint = footprint_of(core) + demand;
     core->reclaim.threshold_bytes =
-        larger(ceiling_of(core->reclaim.limit_bytes), footprint + step_of(footprint));
+        larger(ceiling_of(core->reclaim.limit_bytes), footprint + increment_of(footprint));
     core->reclaim.has_passed = false;
 }
 
@@ -228,7 +228,7 @@ static uint64_t footprint_after(struct bzd_core *core, uint64_t demand, size_t g
 
 /**
  * Frees memory before a write that needs `demand` bytes. If the footprint is far above the threshold because
- * the limit was lowered, each write brings it down by only one step.
+ * the limit was lowered, each write brings it down by only one increment.
  */
 static void work_for_write(struct bzd_core *core, uint64_t demand, size_t growth) {
     struct bzd_reclaim *reclaim = &core->reclaim;
@@ -239,7 +239,7 @@ static void work_for_write(struct bzd_core *core, uint64_t demand, size_t growth
             continue;
         if (reclaim->pass.is_passing) {
             continue_pass(core);
-        } else if (may_plan && (!reclaim->has_passed || demand > step_of(reclaim->limit_bytes))) {
+        } else if (may_plan && (!reclaim->has_passed || demand > increment_of(reclaim->limit_bytes))) {
             may_plan = false;
             plan(core);
         } else {
@@ -262,7 +262,7 @@ static bool work_for_upkeep(struct bzd_core *core) {
         return true;
     }
     reclaim->threshold_bytes =
-        larger(ceiling, smaller(reclaim->threshold_bytes, footprint + step_of(footprint)));
+        larger(ceiling, smaller(reclaim->threshold_bytes, footprint + increment_of(footprint)));
     if (footprint <= ceiling)
         return false;
     if (discard_idle(core) > 0 || bzd_heap_free_oldest_spare(&core->store.heap))
@@ -271,7 +271,7 @@ static bool work_for_upkeep(struct bzd_core *core) {
     if (footprint > reclaim->threshold_bytes && reclaim->has_passed)
         rest(core, 0);
     if (footprint <= reclaim->threshold_bytes &&
-        bzd_store_claimed_bytes(&core->store) + step_of(footprint) > reclaim->planned_claim)
+        bzd_store_claimed_bytes(&core->store) + increment_of(footprint) > reclaim->planned_claim)
         return false;
     plan(core);
     if (!reclaim->pass.is_passing)

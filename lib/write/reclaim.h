@@ -12,7 +12,7 @@
  *    blocks of other runs, which leaves idle pages again.
  * 3. Slack that no move can remove is the *overhead*. Eviction counts it against the limit.
  *
- * Maintenance does this work. A write helps when it finds the footprint above a threshold. Each piece of a
+ * Maintenance does this work. A write helps when it finds the footprint above a threshold. Each step of a
  * pass raises that threshold a little, so the work of a write is proportional to the memory that it adds, and
  * the pass ends before the footprint has grown by another percent.
  *

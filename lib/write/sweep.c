@@ -81,7 +81,7 @@ static void sweep_entry(struct piece *piece, bzd_ref ref) {
         return;
     struct bzd_entry entry;
     bzd_entry_decode(block, &entry);
-    if (!bzd_shard_tidy(shard, bzd_store_hash(&piece->core->store, entry.keyspace, entry.key), ref))
+    if (!bzd_shard_defrag(shard, bzd_store_hash(&piece->core->store, entry.keyspace, entry.key), ref))
         return;
     piece->moved++;
     piece->bytes += size;
@@ -181,7 +181,7 @@ static bool sweep_in_shard(struct bzd_core *core, struct bzd_shard *shard, uint3
     if (shard->sweep_bucket > shard->sweep_partition->table.bucket_count)
         shard->sweep_bucket = shard->sweep_partition->table.bucket_count;
     bool is_draining = bzd_arena_drain(shard->arena) != 0;
-    bool may_move = is_draining || bzd_arena_wants_tidying(shard->arena);
+    bool may_move = is_draining || bzd_arena_needs_defrag(shard->arena);
     uint32_t next = collect_buckets(&piece, shard->sweep_bucket);
     shard->sweep_bucket = may_move ? sweep_entries(&piece, next) : next;
     bool is_over = note_piece(shard, &piece, is_draining, maintain(shard));
@@ -219,7 +219,7 @@ static struct bzd_shard *next_shard(struct bzd_core *core) {
 static void look_around(struct bzd_core *core, unsigned looks, uint32_t *cost) {
     for (unsigned i = 0; i < looks; i++) {
         struct bzd_shard *shard = next_shard(core);
-        if (!bzd_arena_wants_tidying(shard->arena))
+        if (!bzd_arena_needs_defrag(shard->arena))
             continue;
         bool is_over = false;
         for (unsigned k = 0; k < PIECES_PER_LOOK && !is_over && !is_busy(shard); k++)
@@ -283,7 +283,7 @@ static bool free_detached(struct bzd_store *store) {
     enum { PIECES_PER_ROUND = 64, BYTES_PER_ROUND = 4 << 20 };
     uint64_t freed = 0, bytes = 1;
     for (unsigned i = 0; i < PIECES_PER_ROUND && freed < BYTES_PER_ROUND && bytes > 0; i++)
-        freed += bytes = bzd_flush_free_piece(store);
+        freed += bytes = bzd_flush_free_step(store);
     return bytes > 0;
 }
 

@@ -7,7 +7,7 @@
  * allocate, release_block    bzd_arena_alloc(), bzd_arena_free(): a block is another shard's at once
  * batch                      bzd_txn_begin() to bzd_txn_commit() on two shards, ascending; bzd_shard_put()
  *                            or, in place, bzd_shard_overwrite()
- * mover                      bzd_shard_tidy(): an entry moves to another block
+ * mover                      bzd_shard_defrag(): an entry moves to another block
  * one_reader                 blitzdb_get(), blitzdb_view() of one key
  * pair_reader                blitzdb_mget(): tries the locks in the order of the keys, here descending; if
  *                            one cannot be had at once it gives all back and waits for them, ascending

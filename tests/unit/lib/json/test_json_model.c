@@ -283,7 +283,7 @@ static blitzdb_status count_rows(void *user, struct bzd_slice name, const struct
     if (node->kind != BLITZDB_JSON_STRING)
         *rows += bzd_json_length(node) * (node->kind == BLITZDB_JSON_OBJECT ? 2 : 1);
     for (size_t at = 0; node->kind == BLITZDB_JSON_STRING && at < bzd_json_length(node); ++*rows)
-        at += bzd_json_piece(node, at).size;
+        at += bzd_json_chunk(node, at).size;
     return BLITZDB_OK;
 }
 

@@ -121,7 +121,7 @@ Test(postings, follow_random_changes) {
     cr_assert(tree.root == NULL && memory.bytes == 0);
     check(&old);
     while (old.root != NULL)
-        old.root = bzd_text_node_free_piece(old.root, memory.env);
+        old.root = bzd_text_node_free_step(old.root, memory.env);
 }
 
 /** Whichever allocation fails, an older version is unharmed and nothing leaks. */

@@ -236,7 +236,7 @@ Test(reclaim, a_pass_for_values_reads_few_other_keys) {
 
     struct bzd_compaction pass = {.is_passing = true};
     unsigned pieces = 1;
-    while (!bzd_compact_piece(&pass, &db->core->store))
+    while (!bzd_compact_step(&pass, &db->core->store))
         pieces++;
 
     cr_assert_leq(pieces, 20);
@@ -255,7 +255,7 @@ Test(reclaim, a_pass_for_entries_reads_no_other_keys) {
 
     struct bzd_compaction pass = {.is_passing = true, .moves_entries = true, .skips_values = true};
     unsigned pieces = 1;
-    while (!bzd_compact_piece(&pass, store))
+    while (!bzd_compact_step(&pass, store))
         pieces++;
 
     cr_assert_leq(pieces, 10);

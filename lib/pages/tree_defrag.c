@@ -49,7 +49,8 @@ static size_t move_blobs(const struct bzd_tree *tree, struct bzd_page *page) {
     const uint8_t *sizes = bzd_page_sizes(page);
     uint8_t *body = page->bytes + (bzd_page_bodies(page) - page->bytes);
     size_t bytes = 0;
-    for (unsigned i = 0; i < page->head.count && bytes < BZD_TIDY_BYTES; body += bzd_body_size(sizes[i++])) {
+    for (unsigned i = 0; i < page->head.count && bytes < BZD_DEFRAG_BYTES;
+         body += bzd_body_size(sizes[i++])) {
         if (sizes[i] != BZD_BLOB_MARK || bzd_page_shares_blob(heap, body))
             continue;
         bzd_ref ref = bzd_stub_ref(body);
@@ -69,7 +70,7 @@ static size_t move_blobs(const struct bzd_tree *tree, struct bzd_page *page) {
     return bytes;
 }
 
-size_t bzd_tree_tidy(struct bzd_tree *tree, uint64_t *rank) {
+size_t bzd_tree_defrag(struct bzd_tree *tree, uint64_t *rank) {
     struct bzd_heap *heap = tree->home.heap;
     struct bzd_place place;
     size_t bytes = 0;
