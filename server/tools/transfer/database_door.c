@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <blitzdb/alias.h>
 
@@ -19,6 +20,13 @@ bool bzx_database_is_single(const char *dir, struct bzx_failure *failure) {
     return refusal == NULL || bzx_fail(failure, BZX_EXIT_FAILED, "%s %s", dir, refusal);
 }
 
+/** Without a background thread, the library would load a directory with only one thread. */
+static uint32_t count_recovery_threads(void) {
+    enum { THREADS_MAX = 8 };
+    const long processors = sysconf(_SC_NPROCESSORS_ONLN);
+    return processors < 1 ? 1 : processors < THREADS_MAX ? (uint32_t)processors : THREADS_MAX;
+}
+
 blitzdb *bzx_database_open(const char *dir, enum bzx_database_use use, struct bzx_failure *failure) {
     if (!bzx_database_is_single(dir, failure))
         return NULL;
@@ -29,7 +37,11 @@ blitzdb *bzx_database_open(const char *dir, enum bzx_database_use use, struct bz
     options.stem = bzs_stem;
     options.keyspaces = BLITZDB_KEYSPACES_MAX;
     options.flags = use == BZX_DATABASE_READ ? BLITZDB_OPEN_DETACHED : 0;
-    options.background = BLITZDB_BACKGROUND_THREAD;
+    /* Removing expired keys shrinks the tables, and an iterator may then return a key twice. */
+    if (use == BZX_DATABASE_WRITE)
+        options.background = BLITZDB_BACKGROUND_THREAD;
+    else
+        options.recovery_threads = count_recovery_threads();
     blitzdb_status status = blitzdb_open(dir, &options, &db);
     if (status == BLITZDB_OK)
         return db;

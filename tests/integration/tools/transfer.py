@@ -27,6 +27,7 @@ from group_process import ask_all, until  # noqa: E402
 from redis_process import RedisProcess, redis_release  # noqa: E402
 from seed import default_seed  # noqa: E402
 from server_process import ServerProcess  # noqa: E402
+import transfer_costs  # noqa: E402
 import transfer_hard  # noqa: E402
 import transfer_rdb  # noqa: E402
 import transfer_streams  # noqa: E402
@@ -795,6 +796,7 @@ def main():
     if shutil.which(options.redis) is None:
         return 77
     cases = CASES + transfer_hard.CASES + transfer_rdb.CASES + transfer_streams.CASES + transfer_whole.CASES
+    cases += transfer_costs.CASES
     if redis_release(options.redis) >= (8, 0):
         cases.append(transfer_hard.unknown_type)
     chosen = [function for function in cases if not options.cases or function.__name__ in options.cases]
