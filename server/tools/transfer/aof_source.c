@@ -74,6 +74,9 @@ static bool apply(struct replay *replay, const struct bzx_aof_reader *reader, st
     const struct bzx_aof_command command = {argv, bzx_aof_drop_producer(argv, reader->argc)};
     if (command.argc == 0)
         return true;
+    /* A replay has no background thread, so an asynchronous flush would never free its keys. */
+    if (command.argc == 2 && bzs_slice_is(argv[1], "ASYNC") && bzx_aof_is(command, "FLUSHALL FLUSHDB"))
+        argv[1] = bzs_slice_of("SYNC");
     struct bzs_slice words[BZX_AOF_WORDS_MAX];
     size_t parts = 0;
     for (size_t count; (count = bzx_aof_translate(command, parts, words)) > 0; parts++)

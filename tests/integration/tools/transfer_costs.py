@@ -1,11 +1,14 @@
 """Cases of transfer.py with many or large keys. Costs are counted in commands and memory, not in time."""
 
 import json
+import os
 import subprocess
+import sys
 import time
 
 from group_process import until
 from transfer_data import same
+from wire import encode, expect
 
 CASES = []
 
@@ -37,3 +40,33 @@ def directory_with_expiring_keys(place):
         with export:
             counts.append(export.stdout.read().count(b"lasting"))
     same("the keys without an expiry", counts, [len(lasting)] * len(exports))
+
+
+def usage_of(place, *words):
+    """Runs a subcommand, and returns the resources that it has used."""
+    sanitizer = os.environ.get("ASAN_OPTIONS", "") + ":quarantine_size_mb=1"  # It would keep freed memory.
+    # A child inherits the peak memory of its parent, so a small process starts the tool.
+    script = (
+        "import os, sys; _, status, usage = os.wait4(os.spawnv(os.P_NOWAIT, sys.argv[1], sys.argv[1:]), 0);"
+        "print(usage.ru_maxrss // 1024, usage.ru_minflt); sys.exit(status != 0)"
+    )
+    output = subprocess.check_output(
+        [sys.executable, "-c", script, *place.command(*words, "--quiet")],
+        cwd=place.folder,
+        env={**os.environ, "ASAN_OPTIONS": sanitizer},
+    )
+    return dict(zip(("peak_mib", "page_faults"), map(int, output.split())))
+
+
+@case
+def log_with_flushes(place):
+    """The replay of an AOF does not keep the keys that were flushed."""
+    def peak_mib(*removal):
+        with open(place.path("log.aof"), "wb") as file:
+            file.write((encode("SETRANGE", "k", 2 << 20, "x") + encode(*removal)) * 100)
+        return usage_of(place, "import", "--aof", "log.aof", "--dir", "data")["peak_mib"]
+
+    limit = peak_mib("DEL", "k") + 64
+    for flush in ("FLUSHALL", "FLUSHDB", "FLUSHALL ASYNC", "flushdb async"):
+        found = peak_mib(*flush.split())
+        expect(found < limit, "%s: %d MiB" % (flush, found))
