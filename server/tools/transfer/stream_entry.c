@@ -15,8 +15,14 @@ static blitzdb *scratch_db(void) {
     /* The database is reused, because opening one costs more than processing most streams. */
     static blitzdb *db;
     const blitzdb_options options = {.struct_size = sizeof options, .shard_count = 1};
-    /* blitzdb_pump() frees the memory that earlier large values have left behind. */
-    blitzdb_status status = db == NULL ? blitzdb_open(NULL, &options, &db) : blitzdb_pump(db, NULL);
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    blitzdb_status status = db == NULL ? blitzdb_open(NULL, &options, &db) : blitzdb_stats(db, &stats);
+    /*
+     * blitzdb_pump() frees the memory that earlier large values have left behind. It also returns spare pages
+     * to the system, which is too slow to do for every small value.
+     */
+    if (status == BLITZDB_OK && stats.lazy_free_pending > 0)
+        status = blitzdb_pump(db, NULL);
     return status == BLITZDB_OK ? db : NULL;
 }
 

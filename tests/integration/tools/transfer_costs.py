@@ -70,3 +70,21 @@ def log_with_flushes(place):
     for flush in ("FLUSHALL", "FLUSHDB", "FLUSHALL ASYNC", "flushdb async"):
         found = peak_mib(*flush.split())
         expect(found < limit, "%s: %d MiB" % (flush, found))
+
+
+def stream_of(values):
+    return [{"id": "%d-1" % i, "fields": [{"field": "f", "value": value}]} for i, value in enumerate(values)]
+
+
+@case
+def many_small_streams(place):
+    """The memory in which a stream is loaded is reused for the next one."""
+    faults = []
+    pending = [{"id": "%d-1" % i, "consumer": "c", "delivered_ms": 1, "deliveries": 1} for i in range(5)]
+    group = [{"group": "g", "last_id": "4-1"}, {"consumer": "c", "seen_ms": 1}, *pending]
+    for count in (10000, 20000):
+        streams = ({"key": str(i), "stream": stream_of(["x" * 12] * 5) + group} for i in range(count))
+        import_entries(place, 0, streams, "--dir", count)
+        place.run(0, "dump", "--dir", count, "-o", "all.dump")
+        faults.append(usage_of(place, "export", "--dump", "all.dump", "-o", "all.jsonl")["page_faults"])
+    expect(faults[1] - faults[0] < 5000, "page faults: %r" % faults)
