@@ -223,21 +223,30 @@ static bool check_names(const struct bzx_entry *entry, size_t count, struct bzx_
     return distinct == count || bzx_fail_duplicate(failure);
 }
 
+/* Adds the bytes of a stream entry to `*total`. A field that must not be in a payload counts as too large. */
+static int add_entry_size(void *total, blitzdb_stream_entry *entry) {
+    /*
+     * The smallest size of a field that Redis up to 8.6 encodes differently from later versions and Valkey.
+     * The other two sizes are 2097146 and 268435450.
+     */
+    enum { DISPUTED_SIZE = 16378, FIELD_OVERHEAD = 2 };
+    size_t *size = total;
+    for (blitzdb_element field; blitzdb_stream_next_field(entry, &field);) {
+        bool is_disputed = field.size == DISPUTED_SIZE || field.value_size == DISPUTED_SIZE;
+        *size += FIELD_OVERHEAD + (is_disputed ? SMALL_MAX : field.size + field.value_size);
+    }
+    return *size > SMALL_MAX;
+}
+
 /*
  * Returns true if every server accepts the stream as one payload. The entry may be compressed with LZF, so
  * its size alone does not decide that.
  */
 static bool is_small_stream(const struct server_sink *self, const struct bzx_entry *entry) {
-    /*
-     * The smallest size of a field that Redis up to 8.6 encodes differently from later versions and Valkey.
-     * The other two sizes are 2097146 and 268435450.
-     */
-    enum { DISPUTED_SIZE = 16378 };
-    void *payload = NULL;
     size_t size = 0;
-    bool is_packed = entry->value_size < DISPUTED_SIZE && pack_stream(self, &payload, &size);
-    free(payload);
-    return is_packed && size - BLITZDB_RDB_FOOTER_SIZE < DISPUTED_SIZE;
+    return entry->value_size <= SMALL_MAX &&
+           blitzdb_stream_range(self->stream, NULL, 0, NULL, add_entry_size, &size, NULL) == BLITZDB_OK &&
+           size <= SMALL_MAX;
 }
 
 /*

@@ -8,7 +8,7 @@ import time
 
 from group_process import until
 from transfer_data import same
-from wire import encode, expect
+from wire import client_of, encode, expect
 
 CASES = []
 
@@ -88,3 +88,21 @@ def many_small_streams(place):
         place.run(0, "dump", "--dir", count, "-o", "all.dump")
         faults.append(usage_of(place, "export", "--dump", "all.dump", "-o", "all.jsonl")["page_faults"])
     expect(faults[1] - faults[0] < 5000, "page faults: %r" % faults)
+
+
+def calls_of(client, command):
+    return int(client.ask("INFO", "commandstats").split(b"cmdstat_%s:calls=" % command)[1].split(b",")[0])
+
+
+@case
+def medium_streams(place):
+    """A stream is sent with one command, unless it has a value that servers encode in different ways."""
+    streams = {"plain": ["x" * 100] * 1000, "near": ["x" * 16377, "x" * 16379], "odd": ["x" * 16378, "y"]}
+    for server in (place.redis("--sanitize-dump-payload", "yes"), place.blitzdb()):
+        entries = ({"key": key, "stream": stream_of(values)} for key, values in streams.items())
+        import_entries(place, 0, entries, "-s", server.socket)
+        client = client_of(server)
+        same("calls of XADD", calls_of(client, b"xadd"), len(streams["odd"]))
+        for key, values in streams.items():
+            found = [fields[1].decode() for _, fields in client.ask("XREVRANGE", key, "+", "-")]
+            same(key, found, values[::-1])
