@@ -7,6 +7,7 @@
 #include <blitzdb/expiry.h>
 #include <blitzdb/keyspace.h>
 
+#include "base/keyed_hash.h"
 #include "entry_commands.h"
 #include "json_entry.h"
 #include "server_reply.h"
@@ -30,6 +31,7 @@ struct server_sink {
     unsigned stream_version;    /* the latest RDB version in which the server accepts streams */
     blitzdb *stream;            /* the loaded entry if it is a stream */
     struct bzx_packing clamped; /* the current entry, if expiries of its fields were lowered */
+    struct bzs_hash_key hash_key;
     struct bzx_pipeline pipeline;
 };
 
@@ -197,30 +199,33 @@ static bool ask_dialect(struct server_sink *self, const struct bzx_entry *entry)
     return !self->pipeline.is_broken;
 }
 
-static int compare_names(const void *left, const void *right) {
-    const struct bzs_slice *one = left, *other = right;
-    if (one->size != other->size)
-        return one->size < other->size ? -1 : 1;
-    return memcmp(one->data, other->data, one->size);
+static bool has_name_at(const struct bzx_entry *entry, size_t offset, const blitzdb_element *wanted) {
+    blitzdb_element found;
+    return bzx_entry_next(entry, &offset, &found) && found.size == wanted->size &&
+           memcmp(found.data, wanted->data, found.size) == 0;
 }
 
 /*
  * Fails if a collection has the same name twice. Redis trusts a payload, and would keep a hash with a
  * duplicate field.
  */
-static bool check_names(const struct bzx_entry *entry, size_t count, struct bzx_failure *failure) {
-    struct bzs_slice *names = calloc(count, sizeof *names);
+static bool check_names(const struct server_sink *self, const struct bzx_entry *entry, size_t count) {
+    /* Each slot of this hash table is 0, or the offset of an element plus 1. */
+    const size_t capacity = 2 * count + 1;
+    size_t *slots = calloc(capacity, sizeof *slots);
     blitzdb_element element;
-    if (names == NULL)
-        return bzx_fail_memory(failure);
-    for (size_t i = 0, offset = 0; bzx_entry_next(entry, &offset, &element); i++)
-        names[i] = (struct bzs_slice){element.data, element.size};
-    qsort(names, count, sizeof *names, compare_names);
-    size_t distinct = 1;
-    while (distinct < count && compare_names(&names[distinct - 1], &names[distinct]) != 0)
-        distinct++;
-    free(names);
-    return distinct == count || bzx_fail_duplicate(failure);
+    bool is_new = true;
+    if (slots == NULL)
+        return bzx_fail_memory(self->pipeline.failure);
+    for (size_t offset = 0, next = 0; is_new && bzx_entry_next(entry, &next, &element); offset = next) {
+        size_t at = bzs_hash(&self->hash_key, element.data, element.size) % capacity;
+        while (slots[at] != 0 && !has_name_at(entry, slots[at] - 1, &element))
+            at = (at + 1) % capacity;
+        is_new = slots[at] == 0;
+        slots[at] = offset + 1;
+    }
+    free(slots);
+    return is_new || bzx_fail_duplicate(self->pipeline.failure);
 }
 
 /* Adds the bytes of a stream entry to `*total`. A field that must not be in a payload counts as too large. */
@@ -353,7 +358,7 @@ static bool put_entry(struct server_sink *self, const struct bzx_entry *given) {
         return put_stream(self, entry, owed);
     if (entry->type == BLITZDB_TYPE_JSON)
         return put_document(self, entry, owed);
-    if (entry->type != BLITZDB_TYPE_LIST && !check_names(entry, measure.count, self->pipeline.failure))
+    if (entry->type != BLITZDB_TYPE_LIST && !check_names(self, entry, measure.count))
         return false;
     return entry->value_size <= SMALL_MAX ? put_small(self, entry, owed, measure.count)
                                           : put_large(self, entry, owed);
@@ -428,6 +433,7 @@ struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mo
         return NULL;
     }
     self->sink = (struct bzx_sink){put, settle, settle, close_sink, .tally = tally};
+    bzs_hash_key_init(&self->hash_key);
     self->pipeline.client = client;
     self->keeps_existing = mode == BZX_PUT_SKIP_EXISTING;
     self->has_slots = has_slots;

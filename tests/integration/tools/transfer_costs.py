@@ -8,6 +8,7 @@ import time
 
 from group_process import until
 from transfer_data import same
+from transfer_rdb import LATER
 from wire import client_of, encode, expect
 
 CASES = []
@@ -106,3 +107,15 @@ def medium_streams(place):
         for key, values in streams.items():
             found = [fields[1].decode() for _, fields in client.ask("XREVRANGE", key, "+", "-")]
             same(key, found, values[::-1])
+
+
+@case
+def repeated_field_of_a_large_hash(place):
+    """A repeated name is found at any distance, whether or not the field expires."""
+    fields = [{"field": str(i), "value": ""} for i in range(40000)]
+    for target in (("-s", place.blitzdb().socket), ("--dir", "data")):
+        for repeated in (fields[0], fields[-1], {**fields[-1], "expire_at_ms": LATER}):
+            import_entries(place, 4, [{"key": "h", "hash": fields + [repeated]}], *target)
+            expect("twice" in place.said, place.said)
+        import_entries(place, 0, [{"key": "h", "hash": fields}], *target)
+        same("the fields", len(json.loads(place.run(0, "export", *target))["hash"]), len(fields))
