@@ -224,19 +224,46 @@ static blitzdb_status store_string(blitzdb *handle, const struct bzx_entry *entr
     return blitzdb_set_with(handle, entry->key, entry->key_size, entry->value, entry->value_size, &options);
 }
 
+/**
+ * Collects the next elements in `batch`, because one call with many elements builds whole pages. A field with
+ * an expiry gets a batch of its own. Returns false if memory runs out.
+ */
+static bool collect_batch(const struct bzx_entry *entry, size_t *offset, struct bzx_byte_buffer *batch) {
+    enum { BATCH_BYTES = 1 << 20 };
+    blitzdb_element element = {0};
+    size_t next = *offset;
+    batch->size = 0;
+    while (element.expire_at_ms == 0 && batch->size < BATCH_BYTES && bzx_entry_next(entry, &next, &element)) {
+        if (element.expire_at_ms != 0 && batch->size > 0)
+            break;
+        if (!bzx_byte_buffer_append(batch, &element, sizeof element))
+            return false;
+        *offset = next;
+    }
+    return true;
+}
+
 /** Returns ::BLITZDB_CORRUPT if a name comes twice. A field that has expired is not added. */
+static blitzdb_status add_batch(blitzdb_value *value, uint32_t type, const struct bzx_byte_buffer *batch) {
+    const blitzdb_element *elements = (const void *)batch->data;
+    const size_t count = batch->size / sizeof *elements;
+    blitzdb_outcome outcome;
+    blitzdb_status status =
+        blitzdb_collection_add(blitzdb_value_handle(value), NULL, 0, type, count, elements, 0, &outcome);
+    if (status != BLITZDB_OK || outcome.added == count)
+        return status;
+    const bool has_expired = elements->expire_at_ms != 0 && outcome.updated + outcome.removed == 0;
+    return has_expired ? BLITZDB_OK : BLITZDB_CORRUPT;
+}
+
 static blitzdb_status load_elements(const struct bzx_entry *entry, blitzdb *handle,
                                     blitzdb_value **value_out) {
-    blitzdb_element element;
-    blitzdb_outcome outcome;
+    struct bzx_byte_buffer batch = {NULL, 0, 0};
     blitzdb_status status = blitzdb_value_create(handle, value_out);
-    for (size_t offset = 0; status == BLITZDB_OK && bzx_entry_next(entry, &offset, &element);) {
-        status = blitzdb_collection_add(blitzdb_value_handle(*value_out), NULL, 0, entry->type, 1, &element,
-                                        0, &outcome);
-        if (status == BLITZDB_OK && outcome.added == 0 &&
-            (element.expire_at_ms == 0 || outcome.updated + outcome.removed > 0))
-            return BLITZDB_CORRUPT;
-    }
+    for (size_t offset = 0; status == BLITZDB_OK && offset < entry->value_size;)
+        status = collect_batch(entry, &offset, &batch) ? add_batch(*value_out, entry->type, &batch)
+                                                       : BLITZDB_NO_MEMORY;
+    bzx_byte_buffer_deinit(&batch);
     return status;
 }
 
