@@ -22,6 +22,7 @@ struct export_sink {
     struct bzx_byte_buffer line; /**< one entry as it will stand in the file */
     blitzdb *stream;             /**< the loaded entry if it is a stream */
     struct bzx_packing document; /**< the text of the entry if it is a JSON document */
+    struct bzx_failure *failure; /**< the failure argument of the current call */
     bool has_open_line;          /**< The last JSON line still lacks its end. */
     bool has_keyspace;
     unsigned keyspace, highest_keyspace; /**< of the commands */
@@ -131,8 +132,13 @@ static bool write_csv(struct export_sink *self, const struct bzx_entry *entry) {
            bzx_print(line, "\n");
 }
 
-static bool add_command(void *line, const struct bzs_slice words[], size_t count) {
-    return bzx_command_encode(line, words, count);
+/* Writes each command at once, because the commands of a collection can be many times as large as it is. */
+static bool add_command(void *sink, const struct bzs_slice words[], size_t count) {
+    struct export_sink *self = sink;
+    bool is_written = bzx_command_encode(&self->line, words, count) &&
+                      bzx_file_out_write(&self->out, self->line.data, self->line.size, self->failure);
+    self->line.size = 0;
+    return is_written;
 }
 
 static bool write_command(struct export_sink *self, const struct bzx_entry *entry) {
@@ -155,7 +161,7 @@ static bool write_command(struct export_sink *self, const struct bzx_entry *entr
     if (is_other && !bzx_command_encode(&self->line, select, 2))
         return false;
     if (entry->type != BLITZDB_TYPE_STRING)
-        return bzx_entry_commands(entry, self->stream, BLITZDB_RDB_REDIS_8_8, add_command, &self->line);
+        return bzx_entry_commands(entry, self->stream, BLITZDB_RDB_REDIS_8_8, add_command, self);
     return bzx_command_encode(&self->line, set, entry->expire_at_ms != 0 ? 5 : 3);
 }
 
@@ -165,6 +171,7 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *given, struct bzx
     enum { KEEP_MAX = 1 << 20 };
     struct export_sink *self = (struct export_sink *)sink;
     struct bzx_entry copy = *given, *entry = &copy;
+    self->failure = failure;
     if (entry->type == BLITZDB_TYPE_JSON && !bzx_document_normalize(entry, &self->document, failure))
         return false;
     if (entry->type == BZX_TYPE_LIBRARY && writers[self->format] != write_command)
@@ -177,7 +184,7 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *given, struct bzx
     bool is_written = writers[self->format](self, entry);
     blitzdb_value_destroy(stream);
     if (!is_written)
-        return bzx_fail_memory(failure);
+        return bzx_fail_memory(failure); /* If writing the file has failed, that failure is kept. */
     if (!bzx_file_out_write(&self->out, self->line.data, self->line.size, failure))
         return false;
     if (entry->type == BZX_TYPE_LIBRARY)

@@ -119,3 +119,13 @@ def repeated_field_of_a_large_hash(place):
             expect("twice" in place.said, place.said)
         import_entries(place, 0, [{"key": "h", "hash": fields}], *target)
         same("the fields", len(json.loads(place.run(0, "export", *target))["hash"]), len(fields))
+
+
+@case
+def commands_of_a_large_key(place):
+    """The commands of a key are not collected in memory. Each of them repeats the name of the key."""
+    peaks = []
+    for size in (1, 2000):
+        import_entries(place, 0, [{"key": "k" * size, "stream": stream_of("x" * 50000)}], "--dir", size)
+        peaks.append(usage_of(place, "export", "--dir", size, "--format", "resp", "-o", "out")["peak_mib"])
+    expect(peaks[1] < peaks[0] + 32, "MiB: %r" % peaks)
