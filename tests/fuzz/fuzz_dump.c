@@ -33,7 +33,7 @@ static void read_all(const uint8_t *data, size_t size) {
             require(entry.keyspace <= BZS_DUMP_KEYSPACE_MAX && entry.expire_at_ms >= 0);
             require(key >= reader.payload.data && key + entry.key_size == value);
             require(value + entry.value_size <= reader.payload.data + reader.payload.size);
-            require(bzx_entry_measure(&entry).is_valid);
+            require(bzx_entry_validate(&entry).is_valid);
             entries++;
         }
     require(step != BZX_STEP_END || (entries == reader.entries && in.offset == size));

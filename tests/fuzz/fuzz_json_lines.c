@@ -70,7 +70,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         require(key > line && key + entry.key_size < line + size);
         require(entry.type != BLITZDB_TYPE_STRING ||
                 (value > line && value + entry.value_size < line + size));
-        require(bzx_entry_measure(&entry).is_valid);
+        require(bzx_entry_validate(&entry).is_valid);
         require(entry.type != BLITZDB_TYPE_JSON ||
                 blitzdb_json_parse(entry.value, entry.value_size, NULL, NULL, NULL, NULL) == BLITZDB_OK);
         require(entry.expire_at_ms >= 0 && entry.keyspace <= UINT16_MAX);

@@ -65,7 +65,7 @@ static size_t read_all(const uint8_t *data, size_t size, const char *pattern, ui
     bzx_file_in_memory(&in, data, size);
     if (bzx_rdb_reader_begin(&reader, &failure))
         while ((step = bzx_rdb_reader_next(&reader, &entry, &failure)) == BZX_STEP_ENTRY) {
-            require(bzx_entry_measure(&entry).is_valid && entry.expire_at_ms >= 0);
+            require(bzx_entry_validate(&entry).is_valid && entry.expire_at_ms >= 0);
             digest = add_entry(digest, &entry);
         }
     size_t end = step == BZX_STEP_END ? (size_t)in.offset : size;

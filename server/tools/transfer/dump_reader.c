@@ -95,7 +95,7 @@ static bool measure_entries(struct bzx_dump_reader *reader, uint32_t count) {
     for (uint32_t i = 0; i < count; i++) {
         if (!parse_entry(&from, &entry))
             return false;
-        const struct bzx_measure measure = bzx_entry_measure(&entry);
+        const struct bzx_measure measure = bzx_entry_validate(&entry);
         if (!measure.is_valid)
             return false;
         reader->whole.bytes += measure.bytes;

@@ -62,7 +62,7 @@ bool bzx_dump_writer_add(struct bzx_dump_writer *writer, const struct bzx_entry 
                          struct bzx_failure *failure) {
     enum { NUMBERS_MAX = 4 * BZS_VARINT_MAX };
     if (entry->keyspace > BZS_DUMP_KEYSPACE_MAX || entry->key_size > BZS_DUMP_TEXT_MAX ||
-        !bzx_entry_measure(entry).is_valid || entry->expire_at_ms < 0)
+        !bzx_entry_validate(entry).is_valid || entry->expire_at_ms < 0)
         return bzx_fail(
             failure, BZX_EXIT_FAILED,
             "an entry of keyspace %u, with a key of %zu and a value of %zu bytes, does not fit a dump",

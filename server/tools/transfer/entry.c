@@ -46,8 +46,7 @@ struct bzx_measure bzx_entry_measure(const struct bzx_entry *entry) {
     }
     if (entry->type == BLITZDB_TYPE_STREAM || entry->type == BLITZDB_TYPE_JSON) {
         measure.bytes += entry->value_size;
-        measure.is_valid =
-            entry->type == BLITZDB_TYPE_JSON ? entry->value_size > 0 : bzx_stream_is_well_formed(entry);
+        measure.is_valid = entry->value_size > 0;
         return measure;
     }
     size_t offset = 0;
@@ -63,6 +62,13 @@ struct bzx_measure bzx_entry_measure(const struct bzx_entry *entry) {
     if (latest_ms < (entry->expire_at_ms != 0 ? entry->expire_at_ms : INT64_MAX))
         measure.gone_at_ms = latest_ms;
     measure.is_valid &= offset > 0 && offset == entry->value_size;
+    return measure;
+}
+
+struct bzx_measure bzx_entry_validate(const struct bzx_entry *entry) {
+    struct bzx_measure measure = bzx_entry_measure(entry);
+    if (entry->type == BLITZDB_TYPE_STREAM)
+        measure.is_valid = bzx_stream_is_well_formed(entry);
     return measure;
 }
 

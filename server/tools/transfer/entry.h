@@ -42,10 +42,13 @@ struct bzx_measure {
     bool has_expiring_fields;
     size_t bytes;       /**< the size of the key plus the string or the elements' names and values */
     int64_t gone_at_ms; /**< when the key or its last field expires, or 0 for never */
-    bool is_valid;      /**< the value is well-formed */
+    bool is_valid;      /**< the value is well-formed; only bzx_entry_validate() checks a stream */
 };
 
 struct bzx_measure bzx_entry_measure(const struct bzx_entry *entry);
+
+/** Works like bzx_entry_measure(), but also decodes a stream to find out whether it is well-formed. */
+struct bzx_measure bzx_entry_validate(const struct bzx_entry *entry);
 
 /**
  * Reads the element of a collection at `*offset`, which starts at 0, and advances the offset. Returns false
