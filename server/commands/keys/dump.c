@@ -54,6 +54,18 @@ static void run_dump(struct bzs_call *call) {
     }
 }
 
+/**
+ * Returns true if the value is long or takes much memory. Its length alone does not count the size of the
+ * elements, the nested values of a JSON document, or the pending entries of a stream.
+ */
+static bool is_long_dump(const struct bzs_call *call) {
+    enum { LONG_BYTES = 256 << 10 };
+    blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
+
+    return blitzdb_inspect(call->db, call->argv[1].data, call->argv[1].size, &info) == BLITZDB_OK &&
+           (info.memory_bytes >= LONG_BYTES || bzs_long_keys(call));
+}
+
 /** What stands behind the payload of RESTORE. */
 struct options {
     bool replaces;
@@ -163,7 +175,7 @@ static void run_restore(struct bzs_call *call) {
 const struct bzs_command bzs_commands_dump[] = {
     {.name = "dump",
      .handler = run_dump,
-     .is_long = bzs_long_keys,
+     .is_long = is_long_dump,
      .arity = 2,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

@@ -426,6 +426,18 @@ def little_work_on_large_keys(stage):
     same([client.read() for client in waiting], [len(LONG), len(LONG) - 1])
 
 
+def dumps_of_few_large_elements(stage):
+    """DUMP of a large value needs a pool thread, even if the value has only one element."""
+    stage.run("HSET small field value")
+    stage.own.ask("HSET", "wide", "field", b"".join(LONG))
+    stage.own.ask("JSON.SET", "nested", "$", '{"a":%s}' % ([[123456, 0.37]] * 50000))
+    with stage.pool_held():
+        waiting = [send(stage.client(), "DUMP " + key) for key in ("wide", "nested")]
+        expect(b"value" in stage.run("DUMP small"), "a small value is dumped at once")
+        expect(all(is_silent(client) for client in waiting), "large dumps wait for the pool")
+    expect(all(len(client.read()) > 300000 for client in waiting), "the payloads arrive")
+
+
 def small_limits_on_large_keys(stage):
     """A command needs no pool thread if its limit, or the number of pending entries, keeps it short."""
     stage.own.ask("XGROUP", "CREATE", "stream", "group", "$", "MKSTREAM")
@@ -548,6 +560,7 @@ IN_ONE_THREAD = [
     shutdown,
     gone_while_queued,
     little_work_on_large_keys,
+    dumps_of_few_large_elements,
     small_limits_on_large_keys,
     near_list_matches, pipeline_above_the_input_limit,
     limited_intersections,
