@@ -51,30 +51,43 @@ uint64_t bzd_rdb_take_length(struct bzd_rdb_cursor *cursor) {
 }
 
 /**
- * Decodes one piece of LZF, which is a literal or a back reference. Returns the number of bytes that it
- * produced.
+ * Decodes LZF, which is a series of literals and back references. Returns false unless the result has exactly
+ * `size` bytes.
  */
-static size_t unpack_piece(struct bzd_rdb_cursor *from, char *to, size_t done, size_t left) {
-    size_t control = (size_t)bzd_rdb_take_number(from, 1);
-    if (control < 32) {
-        bzd_rdb_require(from, control < left);
-        struct bzd_slice bytes = bzd_rdb_take_bytes(from, control + 1);
-        memcpy(to + done, bytes.data, bytes.size);
-        return bytes.size;
+static bool unpack_lzf(struct bzd_slice packed, char *to, size_t size) {
+    const uint8_t *at = packed.data, *end = at + packed.size;
+    size_t done = 0;
+    for (size_t length; end - at >= 2; done += length) {
+        const size_t control = *at++;
+        if (control < 32) {
+            length = control + 1;
+            if (length > (size_t)(end - at) || length > size - done)
+                return false;
+            memcpy(to + done, at, length);
+            at += length;
+            continue;
+        }
+        length = 2 + (control >> 5) + (control >> 5 == 7 ? *at++ : 0U);
+        if (at == end)
+            return false;
+        const size_t distance = ((control & 0x1F) << 8 | *at++) + 1;
+        if (distance > done || length > size - done)
+            return false;
+        /* Whole words may be copied if they fit, and if no word overlaps its own source. */
+        if (distance >= 8 && length + 8 <= size - done)
+            for (size_t i = done; i < done + length; i += 8)
+                memcpy(to + i, to + i - distance, 8);
+        else
+            for (size_t i = done; i < done + length; i++)
+                to[i] = to[i - distance];
     }
-    size_t size = 2 + (control >> 5) + (control >> 5 == 7 ? (size_t)bzd_rdb_take_number(from, 1) : 0);
-    size_t distance = ((control & 0x1F) << 8 | (size_t)bzd_rdb_take_number(from, 1)) + 1;
-    if (!bzd_rdb_require(from, distance <= done && size <= left))
-        return 0;
-    for (size_t i = done; i < done + size; i++)
-        to[i] = to[i - distance]; /* The source may overlap the output. */
-    return size;
+    return at == end && done == size;
 }
 
 static struct bzd_slice take_lzf(struct bzd_rdb_cursor *cursor, struct bzd_rdb_scratch *scratch) {
     uint64_t packed_size = bzd_rdb_take_length(cursor);
     uint64_t size = bzd_rdb_take_length(cursor);
-    struct bzd_rdb_cursor from = bzd_rdb_cursor_of(bzd_rdb_take_bytes(cursor, packed_size));
+    struct bzd_slice packed = bzd_rdb_take_bytes(cursor, packed_size);
     if (!bzd_rdb_require(cursor, size > 0 && size <= UNPACKED_MAX && size / LZF_GAIN_MAX <= packed_size))
         return nothing;
     bzd_free(cursor->env, scratch->unpacked);
@@ -83,11 +96,8 @@ static struct bzd_slice take_lzf(struct bzd_rdb_cursor *cursor, struct bzd_rdb_s
         bzd_rdb_fail(cursor, BLITZDB_NO_MEMORY);
         return nothing;
     }
-    size_t done = 0;
-    while (bzd_rdb_is_good(&from) && from.at < from.end)
-        done += unpack_piece(&from, scratch->unpacked, done, (size_t)size - done);
-    bool is_whole = bzd_rdb_require(cursor, bzd_rdb_is_good(&from) && done == size);
-    return is_whole ? (struct bzd_slice){scratch->unpacked, done} : nothing;
+    bool is_whole = bzd_rdb_require(cursor, unpack_lzf(packed, scratch->unpacked, (size_t)size));
+    return is_whole ? (struct bzd_slice){scratch->unpacked, (size_t)size} : nothing;
 }
 
 struct bzd_slice bzd_rdb_digits(int64_t number, struct bzd_rdb_scratch *scratch) {

@@ -8,7 +8,7 @@ import time
 
 from group_process import until
 from transfer_data import same
-from transfer_rdb import LATER
+from transfer_rdb import LATER, payload_of
 from wire import client_of, encode, expect
 
 CASES = []
@@ -129,3 +129,24 @@ def commands_of_a_large_key(place):
         import_entries(place, 0, [{"key": "k" * size, "stream": stream_of("x" * 50000)}], "--dir", size)
         peaks.append(usage_of(place, "export", "--dir", size, "--format", "resp", "-o", "out")["peak_mib"])
     expect(peaks[1] < peaks[0] + 32, "MiB: %r" % peaks)
+
+
+@case
+def back_references(place):
+    """An LZF reference may overlap its own output, but must stay within the string."""
+    client = client_of(place.blitzdb())
+
+    def restore(packed, size):
+        payload = payload_of(bytes([0, 0xC3, len(packed), size]) + packed)
+        return client.ask("RESTORE", "k", 0, payload, "REPLACE")
+
+    start, tail = b"0123456789", b"abcdefghi"
+    for distance in range(1, 11):
+        for length in range(9, 26):
+            packed = b"\x09" + start + bytes([0xE0, length - 9, distance - 1]) + b"\x08" + tail
+            wanted = start + (start[-distance:] * length)[:length] + tail
+            same(packed, (restore(packed, len(wanted)), client.ask("GET", "k")), (b"OK", wanted))
+    wrong = [(packed[:cut], len(wanted)) for cut in range(len(packed))]
+    wrong += [(packed, size) for size in range(len(wanted))]
+    for packed, size in wrong + [(packed + b"\0", len(wanted)), (b"\0a\x20\1", 4)]:
+        same((packed, size), restore(packed, size), "ERR Bad data format")
