@@ -190,13 +190,13 @@ bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_c
  * available. So a queue that grows and shrinks by a few items does not move.
  */
 static inline struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, struct bzd_page *page,
-                                         size_t size) {
+                                         size_t size, size_t spare_max) {
     enum { SLACK = 64 };
     bool fits = HEAD_SIZE + size <= page->block_size;
-    if (fits &&
-        (size > page->head.size || page->block_size - HEAD_SIZE - size <= SLACK + page->block_size / 8u))
+    if (fits && (size > page->head.size ||
+                 page->block_size - HEAD_SIZE - size <= SLACK + page->block_size / 8u + spare_max))
         return page;
-    struct bzd_page *other = allocate(home, size, ref);
+    struct bzd_page *other = allocate(home, ((HEAD_SIZE + size + spare_max) & ~spare_max) - HEAD_SIZE, ref);
     return other == NULL && fits ? page : other;
 }
 
@@ -207,7 +207,7 @@ static inline void move_bytes(uint8_t *to, const uint8_t *from, size_t size) {
 
 /** Removes some items, and puts at most one new item in their place. Returns false if there is no memory. */
 static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned removed,
-                     const struct bzd_cell *cell) {
+                     const struct bzd_cell *cell, size_t spare_max) {
     const bzd_ref old_ref = *ref;
     struct bzd_page *old = bzd_heap_at(home.heap, old_ref);
     const unsigned flags = old->head.flags, count = old->head.count, added = cell != NULL;
@@ -228,7 +228,7 @@ static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigne
     const size_t rest_size = (size_t)(from + old->head.size - rest), size = rest_at + rest_size;
     if (tags > 0) /* A search by hash has brought little of the page into the cache. */
         bzd_page_prefetch(old);
-    struct bzd_page *page = block_for(home, ref, old, size);
+    struct bzd_page *page = block_for(home, ref, old, size, spare_max);
     if (page == NULL)
         return false;
     if ((flags & BZD_HAS_BLOBS) != 0)
@@ -342,7 +342,7 @@ static bool overwrite_blob(struct bzd_heap *heap, struct bzd_page *page, unsigne
 }
 
 blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, bool replaces,
-                            const struct bzd_item *item) {
+                            const struct bzd_item *item, size_t spare_max) {
     uint8_t body[BZD_BLOB_MARK];
     struct bzd_cell cell;
     struct bzd_page *page = bzd_heap_at(home.heap, *ref);
@@ -359,7 +359,7 @@ blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, 
         uint8_t *stub = page->bytes + (bzd_page_body(page, index) - page->bytes);
         bzd_heap_release_blobs(home.heap, &cell.size, 1, stub);
         memcpy(stub, body, BZD_STUB_SIZE);
-    } else if (!exchange(home, ref, index, replaces, &cell)) {
+    } else if (!exchange(home, ref, index, replaces, &cell, spare_max)) {
         bzd_heap_release_blobs(home.heap, &cell.size, 1, body);
         return BLITZDB_NO_MEMORY;
     }
@@ -400,7 +400,7 @@ __attribute__((cold)) bool bzd_page_replace_front(struct bzd_home home, struct b
     return true;
 }
 
-void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count) {
+void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count, size_t spare_max) {
     /* This cannot fail, because the rest fits into the block. */
-    (void)exchange(home, ref, index, count, NULL);
+    (void)exchange(home, ref, index, count, NULL, spare_max);
 }

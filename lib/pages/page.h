@@ -100,20 +100,23 @@ static inline size_t bzd_page_weight(const struct bzd_page *page, size_t blob_we
     return page->head.size + (has_blobs ? bzd_page_count_blobs(page) * blob_weight : 0);
 }
 
-/* The following functions change a page that has a single owner, and may move it. */
+/*
+ * The following functions change a page that has a single owner, and may move it. The size of its new block
+ * is rounded up by at most `spare_max` bytes, which is one less than a power of two.
+ */
 
 /**
  * Inserts an item before the one at `index`, or replaces that one. If it returns NO_MEMORY, nothing has
  * changed.
  */
 blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, bool replaces,
-                            const struct bzd_item *item);
+                            const struct bzd_item *item, size_t spare_max);
 /**
  * Replaces the first `old_front_size` bytes of an item in a blob with `front`, which may be at most 8 bytes
  * longer. The rest of the item is not copied. Returns false if there is no memory.
  */
 bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigned index,
                             size_t old_front_size, struct bzd_slice front);
-void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count);
+void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count, size_t spare_max);
 
 #endif

@@ -84,13 +84,29 @@ static inline uint64_t bytes_at(const struct bzd_place *place, const struct bzd_
                                                    : page->block_size;
 }
 
+/**
+ * Returns how many spare bytes the page of a place may have. Queues, streams and time series change at their
+ * ends, where a page of the exact size would move with almost every item. The two end pages may therefore
+ * each waste up to 1/32 of the tree's memory, but less than 1 KiB. A split leaves pages of the exact size.
+ */
+static size_t spare_max_at(const struct bzd_tree *tree, const struct bzd_place *place) {
+    enum { SHARE = 32, SPARE_MAX = 1023 };
+    if (place->depth == 0 || tree->shape->is_hashed)
+        return 0;
+    for (unsigned level = 0; level < place->depth; level++)
+        if (place->slots[level] != (place->slots[0] == 0 ? 0 : place->nodes[level]->head.count - 1))
+            return 0;
+    return UINT64_MAX / 2 >> __builtin_clzll(place->nodes[0]->bytes / SHARE | 1) & SPARE_MAX;
+}
+
 /** Writes an item at a place whose path is not shared. The place follows its page if that moves. */
 static blitzdb_status put(struct bzd_tree *tree, struct bzd_place *place, bool replaces,
                           const struct bzd_item *item) {
     bzd_ref *link = bzd_tree_link(tree, place, place->depth);
     const uint64_t old_bytes = bytes_at(place, place->page, replaces);
     const bool loses_deadline = replaces && item->deadline_ms == 0 && has_deadline(tree, place);
-    blitzdb_status status = bzd_page_put(tree->home, link, place->index, replaces, item);
+    blitzdb_status status =
+        bzd_page_put(tree->home, link, place->index, replaces, item, spare_max_at(tree, place));
     if (status != BLITZDB_OK)
         return status;
     place->page = bzd_heap_at(place->heap, *link);
@@ -252,7 +268,7 @@ static uint64_t remove_some(struct bzd_tree *tree, const struct bzd_place *place
     unsigned removed = count < left ? (unsigned)count : left;
     bzd_ref *link = bzd_tree_link(tree, place, place->depth);
     const uint64_t old_bytes = bytes_at(place, place->page, removed);
-    bzd_page_remove(tree->home, link, place->index, removed);
+    bzd_page_remove(tree->home, link, place->index, removed, spare_max_at(tree, place));
     if (loses_deadline)
         note_lost_deadline(tree, place);
     if (place->depth > 0) {
