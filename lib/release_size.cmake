@@ -23,7 +23,7 @@ set(rare
     "^pages/tree_defrag"
     "^recovery/(loader|recovery|progress)"
     "^snapshot/(backup|checkpoint|manifest|pace|retention|snapshot_)"
-    "^store/(attachment|compact|key_events)"
+    "^store/(attachment|compact|defrag_schedule|key_events)"
     "^streams/db_stream_groups"
     "^write/(assignment|core|fast_path|upkeep)")
 set(compact -fno-align-jumps -fno-align-functions -fno-align-loops -fno-inline-functions -fno-reorder-blocks-and-partition

@@ -3,6 +3,7 @@ target_sources(
     blitzdb_internal
     PRIVATE watch.c
             deadlines.c
+            defrag_schedule.c
             candidates.c
             dictionaries.c
             partition.c

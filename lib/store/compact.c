@@ -137,12 +137,15 @@ static bool defrag_shard(struct compaction_step *step) {
     return at->partition == NULL;
 }
 
-/** Returns the held but unused bytes of the heap's arenas for which bzd_arena_needs_defrag() is true. */
+/**
+ * Returns the unused bytes inside the runs of the heap's arenas that need defragmentation. Idle pages do not
+ * count, because they can be released without a pass.
+ */
 static uint64_t slack_of(const struct bzd_heap *heap) {
     uint64_t bytes = 0;
     for (const struct bzd_arena *arena = heap->arenas; arena < heap->arenas + BZD_HEAP_ARENAS; arena++) {
-        uint64_t used = arena->used_bytes, held = arena->held_bytes;
-        bytes += bzd_arena_needs_defrag(arena) && held > used ? held - used : 0;
+        uint64_t others = arena->used_bytes + arena->idle_bytes, held = arena->held_bytes;
+        bytes += bzd_arena_needs_defrag(arena) && held > others ? held - others : 0;
     }
     return bytes;
 }

@@ -39,8 +39,8 @@ struct bzd_compaction {
 
 /**
  * Works for about a quarter of a millisecond, and returns true if there is more to do. The caller holds no
- * lock. A pass begins only if `is_quiet` is true, by which the caller says that no other data is about to be
- * removed.
+ * lock. A pass begins only if `is_quiet` is true, by which the caller says that defragmentation is due and
+ * that no other data is about to be removed.
  */
 bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, bool is_quiet);
 

@@ -24,6 +24,7 @@
 #include "recovery/recovery.h"
 #include "snapshot/checkpoint.h"
 #include "store/compact.h"
+#include "store/defrag_schedule.h"
 #include "write/fast_path.h"
 
 /** The number of values of ::blitzdb_durability. */
@@ -159,6 +160,7 @@ struct bzd_core {
     _Atomic uint32_t expire_shard; /**< next shard to search for expired entries */
     /** The last tick in which the sweep sampled idle shards during a compaction. */
     _Atomic int64_t sweep_tick;
+    struct bzd_defrag_schedule defrag_schedule;
     /** The log position of the newest write that relies on an interval sync; see txn_log.c. */
     _Atomic uint64_t interval_position;
     _Atomic uint64_t values; /**< a counter that numbers the collections without a key */

@@ -227,11 +227,13 @@ static void look_around(struct bzd_core *core, unsigned looks, uint32_t *cost) {
     }
 }
 
-static unsigned looks_due(struct bzd_core *core, int64_t now_ms) {
-    int64_t tick = now_ms / LOOK_EVERY_MS;
+static unsigned looks_due(struct bzd_core *core, enum bzd_defrag_effort effort) {
+    int64_t tick = bzd_now_ms(core) / LOOK_EVERY_MS;
     if (any_is_busy(&core->store))
         return LOOKS_IF_BUSY;
-    return core->compaction.has_more ? atomic_exchange(&core->sweep_tick, tick) != tick : LOOKS;
+    if (core->compaction.has_more)
+        return atomic_exchange(&core->sweep_tick, tick) != tick;
+    return effort == BZD_DEFRAG_FULL ? LOOKS : 1;
 }
 
 /** Gives each busy shard a piece in turn. */
@@ -257,8 +259,8 @@ static bool drain_awaits_compression(const struct bzd_store *store, const struct
 }
 
 /** Ends the drain of an arena when all its shards are through with it, and begins one when it is worth it and
- * not too much is about to be removed anyway. Otherwise gives idle pages back; true: there may be more. */
-static bool manage_arena(const struct bzd_store *store, struct bzd_arena *arena, bool is_expiring) {
+ * `waits` is false. Otherwise gives idle pages back; true: there may be more. */
+static bool manage_arena(const struct bzd_store *store, struct bzd_arena *arena, bool waits) {
     uint32_t drain = bzd_arena_drain(arena);
     uint32_t shards = 0, with_signs = 0, not_done = 0;
     for (uint32_t i = 0; i < store->shard_count; i++) {
@@ -271,7 +273,7 @@ static bool manage_arena(const struct bzd_store *store, struct bzd_arena *arena,
     }
     if (drain != 0 && not_done == 0)
         bzd_arena_end_drain(arena, drain);
-    if (is_expiring || drain_awaits_compression(store, arena))
+    if (waits || drain_awaits_compression(store, arena))
         return false;
     if (with_signs * 4 <= shards)
         (void)bzd_arena_begin_drain(arena);
@@ -295,12 +297,18 @@ bool bzd_sweep_round(struct bzd_core *core) {
         bzd_arena_begin_sweep(&store->arenas[i]);
     bool is_expiring = bzd_expire_round(core);
     is_expiring |= free_detached(store);
-    look_around(core, is_expiring ? LOOKS_IF_BUSY : looks_due(core, bzd_now_ms(core)), &cost);
+    const enum bzd_defrag_effort effort = bzd_defrag_schedule_effort(&core->defrag_schedule, store);
+    const bool waits = is_expiring || effort == BZD_DEFRAG_POSTPONED;
+    if (effort != BZD_DEFRAG_POSTPONED)
+        look_around(core, is_expiring ? LOOKS_IF_BUSY : looks_due(core, effort), &cost);
     work(core, &cost);
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
-        trimmed |= manage_arena(store, &store->arenas[i], is_expiring);
-    bool compacts = bzd_compact(&core->compaction, store, !is_expiring && !any_is_busy(store));
+        trimmed |= manage_arena(store, &store->arenas[i], waits);
+    bool compacts = bzd_compact(&core->compaction, store, !waits && !any_is_busy(store));
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         bzd_arena_end_sweep(&store->arenas[i]);
-    return is_expiring || trimmed || compacts || any_is_busy(store);
+    if (is_expiring || trimmed || compacts || any_is_busy(store))
+        return true;
+    bzd_defrag_schedule_pause(&core->defrag_schedule, store);
+    return false;
 }

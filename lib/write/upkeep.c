@@ -1,6 +1,7 @@
 #include "write/upkeep.h"
 
 #include "store/compression.h"
+#include "store/flush.h"
 #include "write/evict.h"
 #include "write/expire.h"
 #include "write/reclaim.h"
@@ -99,11 +100,13 @@ static uint32_t pause_ms(const struct bzd_core *core) {
     return due_ms < now_ms + pause ? (uint32_t)(due_ms - now_ms) : pause;
 }
 
-blitzdb_status bzd_upkeep_pump(struct bzd_core *core, uint32_t *next_ms_out) {
+/** Does one round. If the sweep is not due, the round only checks whether it has become urgent. */
+static blitzdb_status do_round(struct bzd_core *core, bool is_sweep_due, uint32_t *next_ms_out) {
     prepare_memory(core);
     bzd_retention_maintain(&core->checkpoint.retention);
     blitzdb_status status = bzd_txn_log_sync_if_due(core);
-    bool busy = bzd_sweep_round(core);
+    bool busy =
+        is_sweep_due ? bzd_sweep_round(core) : bzd_expire_round(core) || bzd_flush_is_pending(&core->store);
     busy |= bzd_compression_round(&core->store, bzd_evict_ceiling(core));
     busy |= bzd_evict_round(core);
     busy |= bzd_reclaim_round(core);
@@ -117,6 +120,10 @@ blitzdb_status bzd_upkeep_pump(struct bzd_core *core, uint32_t *next_ms_out) {
         take_snapshot(core);
     *next_ms_out = busy ? 0 : pause_ms(core);
     return status;
+}
+
+blitzdb_status bzd_upkeep_pump(struct bzd_core *core, uint32_t *next_ms_out) {
+    return do_round(core, true, next_ms_out);
 }
 
 /**
@@ -143,12 +150,15 @@ static bool pace_compression(struct bzd_core *core, bool was_paced) {
 static void run(void *argument) {
     struct bzd_core *core = argument;
     bool is_paced = false;
+    /* Expiries and syncs shorten the pauses, but the sweep need not run more often because of them. */
+    uint32_t unswept_ms = 0;
     bzd_mutex_acquire(&core->wake_mutex);
     while (!core->stopping) {
         uint32_t next_ms;
         bzd_mutex_release(&core->wake_mutex);
-        (void)bzd_upkeep_pump(core,
-                              &next_ms); /* a failed sync is in the log's status and meets the next writer */
+        /* A failed sync is kept in the log's status, where the next writer finds it. */
+        (void)do_round(core, unswept_ms == 0, &next_ms);
+        unswept_ms = next_ms > 0 && unswept_ms + next_ms < PUMP_INTERVAL_MS ? unswept_ms + next_ms : 0;
         is_paced = pace_compression(core, is_paced);
         bzd_mutex_acquire(&core->wake_mutex);
         /*

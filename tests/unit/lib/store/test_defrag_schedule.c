@@ -1,0 +1,83 @@
+/* Maintenance scans the keys only when that is likely to free memory that writers would not reuse. */
+#include "write/core.h" /* before the fixture, whose `db` its parameters would shadow */
+
+#include "db_fixture.h"
+
+TestSuite(defrag_schedule, .init = fixture_open, .fini = fixture_close, .timeout = 300);
+
+enum { SMALL = 200, LARGE = 5000, DATA_BYTES = 16 << 20 };
+
+/** The number of blocks that defragmentation has looked at. */
+static unsigned examined;
+
+bool real_should_move(struct bzd_arena *arena, bzd_ref ref,
+                      size_t size) __asm__("__real_bzd_arena_should_move");
+bool counted_should_move(struct bzd_arena *arena, bzd_ref ref,
+                         size_t size) __asm__("__wrap_bzd_arena_should_move");
+
+bool counted_should_move(struct bzd_arena *arena, bzd_ref ref, size_t size) {
+    examined++;
+    return real_should_move(arena, ref, size);
+}
+
+/** Runs maintenance until it has paused this often, and returns the number of blocks that it has looked at.
+ */
+static unsigned maintain(unsigned pauses, bool with_writes) {
+    examined = 0;
+    for (unsigned i = 0; i < pauses; i++) {
+        if (with_writes)
+            cr_assert_eq(set_text(db, "busy", "value"), BLITZDB_OK);
+        for (uint32_t next_ms = 0; next_ms == 0;)
+            cr_assert_eq(blitzdb_pump(db, &next_ms), BLITZDB_OK);
+    }
+    return examined;
+}
+
+static void set_key(size_t key, size_t size) {
+    static const char value[LARGE];
+    if (blitzdb_set(db, &key, sizeof key, value, size) != BLITZDB_OK)
+        cr_assert_fail("a write has failed");
+}
+
+/** Fills the database with values of one size, and then deletes every nth key. */
+static void make_holes(size_t size, size_t nth) {
+    for (size_t key = 0; key < DATA_BYTES / size; key++)
+        set_key(key, size);
+    (void)maintain(2, false);
+    for (size_t key = 0; key < DATA_BYTES / size; key += nth)
+        if (blitzdb_del(db, &key, sizeof key) != BLITZDB_OK)
+            cr_assert_fail("a deletion has failed");
+}
+
+static void expect_a_limited_wait(size_t size) {
+    make_holes(size, 8);
+    cr_assert_eq(maintain(100, true), 0);
+    cr_assert_gt(maintain(1, true), 0);
+}
+
+Test(defrag_schedule, few_holes_between_entries_wait_during_writes) {
+    expect_a_limited_wait(SMALL);
+}
+
+Test(defrag_schedule, few_holes_between_large_values_wait_during_writes) {
+    expect_a_limited_wait(LARGE);
+}
+
+Test(defrag_schedule, nothing_waits_after_the_writes) {
+    make_holes(SMALL, 8);
+    cr_assert_gt(maintain(2, false), 0);
+}
+
+Test(defrag_schedule, many_holes_do_not_wait) {
+    make_holes(SMALL, 3);
+    cr_assert_gt(maintain(1, true), 0);
+}
+
+/* Few values of many sizes leave partly filled runs, which no move can improve. */
+Test(defrag_schedule, an_idle_database_is_hardly_sampled) {
+    for (size_t key = 0; key < 5000; key++)
+        set_key(key, key % 400);
+    const unsigned at_first = maintain(30, false);
+    (void)maintain(30, false);
+    cr_assert_lt(maintain(30, false), at_first / 8);
+}
