@@ -408,6 +408,14 @@ static enum bzs_place place_of(const struct bzs_call *call, enum need need) {
     return bzs_forwarding_place_of(call, need != NOTHING, need >= LEADER);
 }
 
+bool bzs_routing_awaits_rights(const struct bzs_call *call) {
+    if (call->server->group_users == NULL)
+        return false;
+    const bool opens_tunnel =
+        bzs_forwarding_applies_to(call->session) && place_of(call, need_of(call)) >= BZS_PLACE_LEADER;
+    return bzs_users_wait_for_rights(call, opens_tunnel);
+}
+
 bool bzs_routing_forward(struct bzs_call *call) {
     const struct bzs_command *command = bzs_command_find(call->argv[0]);
     if (command != NULL && command->subcommands != NULL && call->argc > 1)

@@ -17,6 +17,9 @@ struct bzs_multi;
 /** Returns false if the command must not run now. It has then been answered or postponed. */
 bool bzs_routing_admit(struct bzs_call *call);
 
+/** Postpones a denied command if a follower's users may be outdated, and returns true then. */
+bool bzs_routing_awaits_rights(const struct bzs_call *call);
+
 /**
  * Handles a command of a client that has a tunnel to the leader (forwarding.h), before the command has been
  * looked up. Returns false if it must run on this member.

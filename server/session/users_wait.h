@@ -26,4 +26,17 @@ void bzs_users_wait_note_forwarded(const struct bzs_call *call);
  */
 bool bzs_users_wait_for_reader(const struct bzs_call *call);
 
+/** Returns true if this member may have forwarded a change of this user that is not in force here yet. */
+bool bzs_users_wait_is_changing(const struct bzs_call *call, struct bzs_slice name);
+
+/**
+ * Suspends a command that the session's user may not run, and returns true then. The command waits if this
+ * member has just forwarded a change of that user. The first denied command that would open a tunnel also
+ * waits, because a load balancer may have sent the change to another member. Other denials are not delayed.
+ */
+bool bzs_users_wait_for_rights(const struct bzs_call *call, bool opens_tunnel);
+
+/** Returns true if this is the reason for which a command other than a login waits for the users. */
+bool bzs_users_wait_is_reason(const struct bzs_suspend_reason *reason);
+
 #endif

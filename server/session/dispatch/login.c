@@ -143,6 +143,9 @@ bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at)
         match = BZS_MATCH_YES;
     else
         delay(call, &for_throttle, BZS_LOGIN_DELAY_MS);
+    /* An outdated user may lack rights, or may be about to be deleted, which would close the connection. */
+    if (match == BZS_MATCH_YES && bzs_users_wait_is_changing(call, name) && bzs_login_awaits_users(call))
+        match = BZS_MATCH_UNKNOWN;
     if (match == BZS_MATCH_YES)
         bzs_session_set_user(call->session, bzs_user_retain(user));
     else if (match == BZS_MATCH_NO)

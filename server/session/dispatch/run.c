@@ -21,6 +21,7 @@
 #include "session/session.h"
 #include "session/shared/server.h"
 #include "session/shared/worker.h"
+#include "session/users_wait.h"
 
 /**
  * Returns true for the words that a browser sends if it is tricked into using this port. Redis also closes
@@ -85,8 +86,11 @@ __attribute__((noinline)) static bool is_permitted(struct bzs_call *call) {
         bzs_transaction_refuse(call, "NOAUTH Authentication required.");
         return false;
     }
-    if (!bzs_rights_deny(session, call, BZS_FROM_CLIENT, error))
+    if (bzs_check_call(session->user, call->command, call->argv, call->argc).denied == BZS_DENIED_NOTHING)
         return true;
+    if (bzs_routing_awaits_rights(call))
+        return false;
+    (void)bzs_rights_deny(session, call, BZS_FROM_CLIENT, error);
     bzs_transaction_refuse(call, "%s", error);
     return false;
 }
@@ -260,6 +264,7 @@ void bzs_session_resume(struct bzs_session *session) {
     assert(bzs_session_is_woken(session));
     enum bzs_resumption resumption = session->suspension.reason->resumption;
     struct bzs_queued *queued = session->suspension.queued;
+    session->has_awaited_users = bzs_users_wait_is_reason(session->suspension.reason);
     session->suspension.reason = NULL; /* The command may suspend the session again. */
     session->suspension.queued = NULL;
     if (resumption == BZS_RESUME_BACKGROUND) {
@@ -271,6 +276,7 @@ void bzs_session_resume(struct bzs_session *session) {
         conclude_delayed_login(session, queued);
     else
         dispatch_again(session, queued);
+    session->has_awaited_users = false;
     bzs_account_close(session);
     bzs_queued_destroy(queued);
 }

@@ -23,6 +23,9 @@
 #include "session/shared/script_store.h"
 #include "session/shared/shared.h"
 
+/** The names of the users that are being changed are hashed into this many buckets. */
+enum { BZS_CHANGING_BUCKETS = 128 };
+
 /** The state of one member. */
 struct bzs_group_users {
     struct bzs_server *server;
@@ -35,6 +38,7 @@ struct bzs_group_users {
     _Atomic bool has_waiting_logins; /**< The workers must be woken when `current_until_ms` advances. */
     /** Until this time of the workers' `tick_ms`, a change that this member has forwarded may be missing. */
     _Atomic int64_t changing_until_ms;
+    _Atomic int64_t name_changing_until_ms[BZS_CHANGING_BUCKETS]; /**< The same time, by user name. */
 
     _Atomic bool awaits_commit;   /**< A thread waits for `progressed`. */
     pthread_mutex_t commit_mutex; /**< Only the mutex of the Raft status is taken while it is held. */

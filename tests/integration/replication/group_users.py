@@ -262,6 +262,41 @@ def a_new_password_works_at_once(options):
         equal(ask_all(client, [("AUTH", "early"), ("DEL", "a")]), [b"OK", 1])
 
 
+def new_rights_work_at_once(options):
+    with new_group(options, "--group-forward", "yes") as group:
+        await_same_users(group)
+        follower, other = group.followers()
+        admin = follower.client()
+        equal(admin.ask("ACL", "SETUSER", "app", "on", digest("app"), "+@all"), b"OK")
+        reader = logged_in(follower, "app", "app")
+        reader.ask("READONLY")
+        for key in ("a", "b", "c"):
+            writer = logged_in(other, "app", "app")
+            equal(admin.ask("ACL", "SETUSER", "app", "~read-" + key), b"OK")
+            equal(reader.ask("GET", "read-" + key), None)
+            equal(admin.ask("ACL", "SETUSER", "app", "~" + key), b"OK")
+            equal(ask_all(writer, [("MULTI",), ("INCR", key), ("EXEC",)])[2], [1])
+        fails(reader.ask("GET", "denied"), "NOPERM")
+        equal(follower.info("stats")["acl_access_denied_key"], "1")
+
+
+def a_login_sees_a_forwarded_change(options):
+    with new_group(options, "--group-forward", "yes") as group:
+        await_same_users(group)
+        follower = group.followers()[0]
+        admin = follower.client()
+        for key in ("a", "b", "c"):
+            ask_all(admin, [("ACL", "DELUSER", "absent", "app"), ("ACL", "SETUSER", "app", "on", digest("app"), *ALL)])
+            client = logged_in(follower, "app", "app")
+            await_same_users(group)
+            equal(client.ask("INCR", key), 1)
+        for change, login in (("CONFIG SET requirepass new", "first"), ("ACL SETUSER former off", "former former"),
+                              ("ACL LOAD", "app app")):
+            expect(accepts(follower, *login.split()), "the password works before " + change)
+            equal(admin.ask(*change.split()), b"OK")
+            fails(Client(follower).ask("AUTH", *login.split()), "WRONGPASS")
+
+
 def a_password_without_a_secret_is_reported(options):
     with Group(options.server, SETTING, "yes", size=2) as group:
         leader, follower, advice = group.leader(), group.followers()[0], "set the same 'group-secret'"
@@ -463,6 +498,8 @@ CASES = [
     a_follower_forwards_changes,
     the_follower_decides_every_login,
     a_new_password_works_at_once,
+    new_rights_work_at_once,
+    a_login_sees_a_forwarded_change,
     waits_cover_changes_of_users,
     a_password_without_a_secret_is_reported,
     an_uncommitted_grant_never_applies,
