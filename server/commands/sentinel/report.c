@@ -187,7 +187,8 @@ static void reply_replica(const struct bzs_sentinel_report *report, const struct
     struct instance replica = instance_of(report, peer);
     /* As in Redis, the link is down during the first synchronization, so that clients do not read there. */
     bool has_joined = peer->votes || bzs_raft_peer_is_replica(peer);
-    bool is_linked = report->master.is_up && replica.down_ms < 0 && has_joined;
+    bool is_connected = peer->silent_ms < report->call->server->config->group.election_ms;
+    bool is_linked = report->master.is_up && is_connected && has_joined;
     snprintf(name, sizeof(name), strchr(replica.endpoint.host, ':') != NULL ? "[%s]:%d" : "%s:%d",
              replica.endpoint.host, replica.endpoint.port);
     replica.name = name;

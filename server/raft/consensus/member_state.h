@@ -29,8 +29,6 @@ struct bzs_peer_state {
     uint64_t timestamp_ms; /**< The timestamp in the peer's latest message. */
     int64_t matched_ms;    /**< When the peer's match index last advanced. */
     int64_t promised_ms;   /**< The peer will not vote for another candidate before this time. */
-    uint64_t position;     /**< On a follower: the peer's position, as reported by the leader. */
-    uint32_t silent_ms;    /**< On a follower: the time since the leader last heard from the peer. */
     /**
      * On the leader: the entries from `unsent` up to, but not including, `unsent_end` wait to be sent to the
      * peer.

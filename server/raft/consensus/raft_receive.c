@@ -92,11 +92,14 @@ static void receive_append_entries(struct bzs_member *member, const struct bzs_r
 }
 
 static void receive_peer_status(struct bzs_member *member, const struct bzs_raft_message *message) {
-    if (bzs_configuration_find(bzs_member_configuration(member), message->about) == NULL)
-        return;
-    struct bzs_peer_state *other = bzs_member_peer(member, message->about);
-    other->position = message->position;
-    other->silent_ms = (uint32_t)message->silent_ms;
+    for (unsigned i = 0; i < member->view.count; i++) {
+        struct bzs_raft_peer *peer = &member->view.peers[i];
+        if (peer->id != message->about)
+            continue;
+        peer->position = message->position;
+        peer->silent_ms = (uint32_t)message->silent_ms;
+        peer->heard_ms = member->now_ms - peer->silent_ms;
+    }
 }
 
 static void receive_removal(struct bzs_member *member, const struct bzs_raft_message *message) {

@@ -40,21 +40,29 @@ static int64_t fresh_until_ms(struct bzs_member *member) {
                : 0;
 }
 
+/** On the leader: updates a follower. Its silence from before the election continues until it replies. */
+static void describe_follower(struct bzs_member *member, struct bzs_raft_peer *peer) {
+    const struct bzs_peer_state *follower = bzs_member_peer(member, peer->id);
+    peer->position = bzs_member_entry(member, bzs_member_match_index(member, peer->id)).position;
+    peer->applied = bzs_applied_counted_position(follower, peer->position);
+    if (follower->version == BZS_PEER_UNKNOWN)
+        return;
+    if (follower->heard_ms - peer->heard_ms >= member->setup.election_ms)
+        member->heartbeats = 0; /* The next heartbeat reports the change to the other members. */
+    peer->heard_ms = follower->heard_ms;
+}
+
 /** Updates a peer's position and silence. While there is no leader, the last known values are kept. */
 static void describe_progress(struct bzs_member *member, struct bzs_raft_peer *peer) {
-    const struct bzs_peer_state *peer_state = bzs_member_peer(member, peer->id);
     if (peer->id == bzs_member_id(member)) {
         peer->position = bzs_member_entry(member, bzs_libraft_last_stored(&member->raft)).position;
         peer->heard_ms = member->now_ms;
     } else if (bzs_member_is_elected(member)) {
-        peer->position = bzs_member_entry(member, bzs_member_match_index(member, peer->id)).position;
-        peer->applied = bzs_applied_counted_position(peer_state, peer->position);
-        peer->heard_ms = peer_state->heard_ms;
-    } else if (member->view.leader_id != 0 || peer->heard_ms == 0) {
-        peer->position = peer_state->position;
+        describe_follower(member, peer);
+    } else if (member->view.leader_id != 0) {
         /* Only the leader hears from other followers, so its last report holds until the next one. */
-        bool is_reported = member->view.leader_id != 0 && peer->id != member->leader.id;
-        peer->heard_ms = is_reported ? member->now_ms - peer_state->silent_ms : member->leader.heard_ms;
+        bool is_reported = peer->id != member->leader.id;
+        peer->heard_ms = is_reported ? member->now_ms - peer->silent_ms : member->leader.heard_ms;
     }
     int64_t silent_ms = member->now_ms - peer->heard_ms;
     peer->silent_ms = silent_ms < UINT32_MAX ? (uint32_t)silent_ms : UINT32_MAX;
@@ -63,15 +71,27 @@ static void describe_progress(struct bzs_member *member, struct bzs_raft_peer *p
 /** These flags tell whether the commit progress or something else has changed. */
 enum { PROGRESS = 1, OTHER = 2 };
 
+/**
+ * Returns what the view knows about a member whose place or role in the configuration has changed. A removal
+ * moves the later members to lower indexes, so their old entries have not been overwritten yet.
+ */
+static struct bzs_raft_peer known_peer(const struct bzs_member *member, uint64_t id) {
+    for (unsigned i = 0; i < member->view.count; i++)
+        if (member->view.peers[i].id == id)
+            return member->view.peers[i];
+    return (struct bzs_raft_peer){.id = id, .heard_ms = member->now_ms};
+}
+
 static unsigned describe_peers(struct bzs_member *member) {
     const struct raft_configuration *members = bzs_member_configuration(member);
     unsigned changes = member->view.count != members->n ? OTHER : 0;
-    member->view.count = members->n;
     for (unsigned i = 0; i < members->n; i++) {
         const struct raft_server *server = &members->servers[i];
         struct bzs_raft_peer *peer = &member->view.peers[i];
-        if (peer->id != server->id || peer->votes != (server->role == RAFT_VOTER)) {
-            *peer = (struct bzs_raft_peer){.id = server->id, .votes = server->role == RAFT_VOTER};
+        if (i >= member->view.count || peer->id != server->id ||
+            peer->votes != (server->role == RAFT_VOTER)) {
+            *peer = known_peer(member, server->id);
+            peer->votes = server->role == RAFT_VOTER;
             snprintf(peer->address, sizeof(peer->address), "%s", server->address);
             changes |= OTHER;
         }
@@ -81,6 +101,7 @@ static unsigned describe_peers(struct bzs_member *member) {
             peer->id != bzs_member_id(member) && member->setup.raft_status->counts_replicas)
             changes |= PROGRESS;
     }
+    member->view.count = members->n;
     return changes;
 }
 

@@ -213,6 +213,25 @@ def case_group(options):
         check_failures(group)
 
 
+def case_election(options):
+    """An election does not make dead members look alive."""
+    with Group(options.server, size=5, election_ms=1000) as group:
+        old, dead = group.leader(), group.followers()[0]
+        dead.kill()
+
+        def is_down_for_all():
+            return all(b"s_down" in listed(each.client(), "replicas")[dead.port][b"flags"] for each in group.awake())
+
+        until(is_down_for_all, "all members know that the follower is down")
+        old.kill()
+        new = group.leader()
+        connected = [int(port) for _, port, _ in new.ask("ROLE")[2]]
+        expect(old.port not in connected and dead.port not in connected, "the leader counts %r" % connected)
+        replica = until(lambda: listed(new.client(), "replicas").get(old.port), "the old leader is listed")
+        same(replica[b"master-link-status"], b"err")
+        expect(is_down_for_all(), "the follower stays down")
+
+
 def own_link(client):
     """Returns what ROLE and INFO say about a follower's link, or None if either names no leader."""
     (_, _, port, state, _), info = client.ask("ROLE"), client.info("replication")
@@ -393,7 +412,7 @@ def main():
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
     names = options.cases or ["group", "forwarding", "passwords", "no_password", "own_password_beside_an_open_port",
-                              "joining", "refusals", *["tls"] * options.tls]
+                              "election", "joining", "refusals", *["tls"] * options.tls]
     with ThreadPoolExecutor(3) as pool:  # The cases mostly wait for timeouts.
         list(pool.map(lambda name: globals()["case_" + name](options), names))
 
