@@ -62,7 +62,7 @@ bool bzs_slot_map_is_suspect(const struct bzs_slot_map *map, const struct bzs_sh
 static enum bzs_health health_of(const struct bzs_raft_peer *peer, int64_t election_ms) {
     if (peer->silent_ms > BZS_FAILURE_TIMEOUTS * election_ms)
         return BZS_HEALTH_FAILED;
-    return peer->votes || bzs_raft_peer_is_replica(peer) ? BZS_HEALTH_ONLINE : BZS_HEALTH_LOADING;
+    return bzs_raft_peer_has_data(peer) ? BZS_HEALTH_ONLINE : BZS_HEALTH_LOADING;
 }
 
 bool bzs_slot_map_update_members(struct bzs_slot_map *map, const struct bzs_group_view *view,

@@ -17,8 +17,8 @@ static void put_followers(const struct bzs_session *session, const struct bzs_gr
         struct bzs_endpoint endpoint;
         bzs_session_endpoint(session, peer->address, &endpoint);
         bzs_info_put(text, "slave%u:ip=%s,port=%d,state=%s,offset=%" PRIu64 ",lag=%u\r\n", i, endpoint.host,
-                     endpoint.port, peer->votes || bzs_raft_peer_is_replica(peer) ? "online" : "send_bulk",
-                     peer->position, peer->silent_ms / 1000);
+                     endpoint.port, bzs_raft_peer_has_data(peer) ? "online" : "send_bulk", peer->position,
+                     peer->silent_ms / 1000);
     }
 }
 

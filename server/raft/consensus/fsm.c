@@ -290,6 +290,11 @@ bool bzs_fsm_is_ready(const struct bzs_member *member) {
     return !member->fsm.is_loading && member->commit_index - member->fsm.applied <= READY_ENTRIES;
 }
 
+bool bzs_fsm_is_syncing(const struct bzs_member *member) {
+    const bool is_far_behind = member->leaders_commit_index > member->fsm.applied + READY_ENTRIES;
+    return member->view.is_loading || (member->setup.raft_status->role == BZS_ROLE_NONE && is_far_behind);
+}
+
 bool bzs_fsm_is_overloaded(const struct bzs_member *member) {
     /* The entries that are being applied do not count, so that one huge change does not stop replication. */
     bool is_applying = bzs_member_is_working(member, BZS_WORK_DATA) && member->fsm_work.task == BZS_FSM_APPLY;

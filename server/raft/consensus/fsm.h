@@ -39,6 +39,11 @@ int64_t bzs_fsm_advance(struct bzs_member *member);
 void bzs_fsm_cancel_snapshot(struct bzs_member *member);
 /** Returns true if a follower has applied so much of the committed log that it could lead at once. */
 bool bzs_fsm_is_ready(const struct bzs_member *member);
+/**
+ * Returns true while the member fetches or loads a snapshot, or has many entries to apply before it can serve
+ * reads. The short pause after a step-down does not count, because clients refresh their topology just then.
+ */
+bool bzs_fsm_is_syncing(const struct bzs_member *member);
 /** Returns true if so many committed entries wait to be applied that the leader should send no more. */
 bool bzs_fsm_is_overloaded(const struct bzs_member *member);
 

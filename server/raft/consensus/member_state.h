@@ -46,6 +46,7 @@ struct bzs_peer_state {
     uint64_t announced, applied;
     enum bzs_peer_version version;
     bool is_ready;
+    bool is_syncing; /**< On the leader: the peer's latest result had ::BZS_RAFT_SYNCING. */
     /**
      * This peer is the leader and has removed this member from the group. The member now hears from the
      * leader only in reply to RequestVote or a probe.
@@ -235,6 +236,7 @@ struct bzs_member {
     /* These fields are used while the member is a follower. */
     struct bzs_peer_state leader;
     char leader_address[BZS_MEMBER_ADDRESS_SIZE];
+    uint64_t leaders_commit_index; /**< Unlike `commit_index`, it can be beyond the end of this log. */
 
     /* These fields are used while the member is the elected leader. */
     uint64_t barrier;    /**< The index of the no-op entry that begins its term, or 0 before there is one. */

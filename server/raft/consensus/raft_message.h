@@ -64,6 +64,7 @@ enum {
     BZS_RAFT_FORWARDED = 16,       /**< A follower has forwarded this join request. */
     BZS_RAFT_UPGRADED = 32,        /**< The sender can apply format 7 of the database log; see upgrade.h. */
     BZS_RAFT_FORMAT_UPGRADED = 64, /**< The sender's files may hold changes in format 7; see upgrade.h. */
+    BZS_RAFT_SYNCING = 128,        /**< The sender, or the member `about`, is still loading the data. */
 };
 
 /** A decoded message. Fields that its kind does not use are 0. */

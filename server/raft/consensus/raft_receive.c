@@ -55,6 +55,7 @@ static void note_leader_contact(struct bzs_member *member, const struct bzs_raft
     note_leader(member, message);
     note_heard(member, &member->leader, message);
     member->leader.has_removed = false;
+    member->leaders_commit_index = message->commit_index;
     member->leader.is_ready |= echo_ms != 0;
     if (fsm->current_ms == fsm->next_current_ms && echo_ms > fsm->current_ms) {
         fsm->next_current_ms = echo_ms;
@@ -96,6 +97,7 @@ static void receive_peer_status(struct bzs_member *member, const struct bzs_raft
         struct bzs_raft_peer *peer = &member->view.peers[i];
         if (peer->id != message->about)
             continue;
+        peer->is_syncing = (message->flags & BZS_RAFT_SYNCING) != 0;
         peer->position = message->position;
         peer->silent_ms = (uint32_t)message->silent_ms;
         peer->heard_ms = member->now_ms - peer->silent_ms;
@@ -157,6 +159,7 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
     bzs_upgrade_receive_from_follower(member, message);
     bzs_applied_receive_position(member, message);
     follower->is_ready = (message->flags & BZS_RAFT_READY) != 0;
+    follower->is_syncing = (message->flags & BZS_RAFT_SYNCING) != 0;
     if (echo_ms != 0 && promised_ms > follower->promised_ms)
         follower->promised_ms = promised_ms;
     if (message->rejected == 0 && message->index > match)

@@ -24,8 +24,9 @@ static struct bzs_raft_message make_append_entries_result(const struct bzs_membe
      */
     bool is_ready =
         bzs_fsm_is_ready(member) && !member->setup.is_replica && !member->setup.raft_status->prepares_stop;
+    int flags = (is_ready ? BZS_RAFT_READY : 0) | (bzs_fsm_is_syncing(member) ? BZS_RAFT_SYNCING : 0);
     return (struct bzs_raft_message){.kind = BZS_RAFT_APPEND_ENTRIES_RESULT,
-                                     .flags = is_ready ? BZS_RAFT_READY : 0,
+                                     .flags = (uint8_t)flags,
                                      .echo_ms = member->leader.timestamp_ms,
                                      .promise_ms = member->setup.election_ms * PROMISE_PERCENT / 100,
                                      .index = is_early ? 0 : result->last_log_index,
@@ -128,6 +129,7 @@ void bzs_raft_send_peer_status(struct bzs_member *member) {
         for (const struct bzs_raft_peer *about = all; about < end && to->id != bzs_member_id(member); about++)
             bzs_member_send(member, to->address,
                             (struct bzs_raft_message){.kind = BZS_RAFT_PEER_STATUS,
+                                                      .flags = about->is_syncing ? BZS_RAFT_SYNCING : 0,
                                                       .to = to->id,
                                                       .about = about->id,
                                                       .position = about->position,

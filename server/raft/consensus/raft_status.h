@@ -54,6 +54,7 @@ struct bzs_raft_peer {
     int64_t heard_ms;   /**< When the member was last heard, on the clock of the Raft thread. */
     uint32_t silent_ms; /**< The time since the member was last heard. */
     bool votes;         /**< False for a read replica, and while a new member catches up (a learner). */
+    bool is_syncing;    /**< The member is still loading the data. Older versions do not report this. */
     char address[BZS_MEMBER_ADDRESS_SIZE];
     uint64_t applied; /**< On the leader: the member has these changes on disk, and its reads see them. */
 };
@@ -61,6 +62,11 @@ struct bzs_raft_peer {
 /** Returns true if a member is a read replica, which never votes or leads. */
 static inline bool bzs_raft_peer_is_replica(const struct bzs_raft_peer *peer) {
     return !peer->votes && (peer->id & BZS_ID_MAY_VOTE) == 0;
+}
+
+/** Returns true if a member has joined and has loaded the data, so that clients may be sent there to read. */
+static inline bool bzs_raft_peer_has_data(const struct bzs_raft_peer *peer) {
+    return (peer->votes || bzs_raft_peer_is_replica(peer)) && !peer->is_syncing;
 }
 
 /** The Raft group as one member sees it. */

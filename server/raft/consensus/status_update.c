@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "raft/consensus/applied.h"
+#include "raft/consensus/fsm.h"
 
 /* After this many missed heartbeats, clients are no longer redirected to the leader. */
 enum { MISSED_HEARTBEATS = 4 };
@@ -47,9 +48,11 @@ static void describe_follower(struct bzs_member *member, struct bzs_raft_peer *p
     peer->applied = bzs_applied_counted_position(follower, peer->position);
     if (follower->version == BZS_PEER_UNKNOWN)
         return;
-    if (follower->heard_ms - peer->heard_ms >= member->setup.election_ms)
+    if (follower->heard_ms - peer->heard_ms >= member->setup.election_ms ||
+        follower->is_syncing != peer->is_syncing)
         member->heartbeats = 0; /* The next heartbeat reports the change to the other members. */
     peer->heard_ms = follower->heard_ms;
+    peer->is_syncing = follower->is_syncing;
 }
 
 /** Updates a peer's position and silence. While there is no leader, the last known values are kept. */
@@ -57,6 +60,7 @@ static void describe_progress(struct bzs_member *member, struct bzs_raft_peer *p
     if (peer->id == bzs_member_id(member)) {
         peer->position = bzs_member_entry(member, bzs_libraft_last_stored(&member->raft)).position;
         peer->heard_ms = member->now_ms;
+        peer->is_syncing = !bzs_member_is_elected(member) && bzs_fsm_is_syncing(member);
     } else if (bzs_member_is_elected(member)) {
         describe_follower(member, peer);
     } else if (member->view.leader_id != 0) {
@@ -75,11 +79,13 @@ enum { PROGRESS = 1, OTHER = 2 };
  * Returns what the view knows about a member whose place or role in the configuration has changed. A removal
  * moves the later members to lower indexes, so their old entries have not been overwritten yet.
  */
-static struct bzs_raft_peer known_peer(const struct bzs_member *member, uint64_t id) {
+static struct bzs_raft_peer known_peer(struct bzs_member *member, uint64_t id) {
     for (unsigned i = 0; i < member->view.count; i++)
         if (member->view.peers[i].id == id)
             return member->view.peers[i];
-    return (struct bzs_raft_peer){.id = id, .heard_ms = member->now_ms};
+    /* A new read replica has no data until it reports otherwise. */
+    const bool is_syncing = bzs_member_is_elected(member) && (id & BZS_ID_MAY_VOTE) == 0;
+    return (struct bzs_raft_peer){.id = id, .heard_ms = member->now_ms, .is_syncing = is_syncing};
 }
 
 static unsigned describe_peers(struct bzs_member *member) {

@@ -272,6 +272,42 @@ def case_joining(options):
         until(lambda: own_link(replica.client()) == (b"connected", "up", "0"), "the synchronization has ended")
 
 
+def case_loading(options):
+    """A voter or a read replica that has restarted is not offered to clients until it has the data."""
+    with Group(options.server, "--group-journal-size", 1024, election_ms=1000) as group:
+        leader, (voter, observer) = group.leader(), group.followers()
+        replica = group.newcomer("--group-join", leader.address, "--group-replica", "yes")
+        until(lambda: replica.info()["master_link_status"] == "up", "the read replica has joined")
+        late = (voter, replica)
+
+        def are_listed_as(link):
+            lists = [listed(each.client(), "replicas") for each in (leader, observer)]
+            entries = [each[member.port] for each in lists for member in late]
+            return all(each[b"master-link-status"] == link and int(each[b"last-ping-reply"]) < 500 for each in entries)
+
+        for member in late:
+            member.kill()
+        for _ in range(100):
+            same(leader.ask("SET", "a", "x" * 2000), b"OK")
+        until(lambda: leader.ask("SAVE") == b"OK", "the leader has a snapshot")
+        for member in (leader, observer):
+            member.kill()
+        obstacles = [os.path.join(member.data, "group", "image.draft") for member in late]
+        for member, obstacle in zip(late, obstacles):
+            member.start()
+            os.mkdir(obstacle)  # The member cannot store the snapshot that it needs.
+        for member in (leader, observer):
+            member.start()
+        until(lambda: all("fetching a Raft snapshot" in member.said() for member in late), "both need the snapshot")
+        until(lambda: are_listed_as(b"err"), "the members reply, but their links are down")
+        same(sum("state=send_bulk" in value for value in group.leader().info().values()), 2)
+        for member, obstacle in zip(late, obstacles):
+            member.kill()
+            os.rmdir(obstacle)
+            member.start()
+        until(lambda: are_listed_as(b"ok"), "the members are usable")
+
+
 class GuardedMember(SentinelMember):
     login = ("data-word",)
 
@@ -412,7 +448,7 @@ def main():
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
     names = options.cases or ["group", "forwarding", "passwords", "no_password", "own_password_beside_an_open_port",
-                              "election", "joining", "refusals", *["tls"] * options.tls]
+                              "election", "joining", "loading", "refusals", *["tls"] * options.tls]
     with ThreadPoolExecutor(3) as pool:  # The cases mostly wait for timeouts.
         list(pool.map(lambda name: globals()["case_" + name](options), names))
 
