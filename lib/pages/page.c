@@ -299,8 +299,10 @@ size_t bzd_item_weight(const struct bzd_item *item, unsigned flags, size_t blob_
 bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bzd_item *items,
                            unsigned count) {
     size_t size = 0, at = count * index_size(flags);
-    for (unsigned i = 0; i < count; i++)
+    for (unsigned i = 0; i < count; i++) {
         size += bzd_item_weight(&items[i], flags, 0);
+        flags |= items[i].deadline_ms != 0 ? BZD_HAS_DEADLINES : 0u;
+    }
     bzd_ref ref;
     struct bzd_page *page = allocate(home, size, &ref);
     if (page == NULL)

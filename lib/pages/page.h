@@ -86,7 +86,7 @@ bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_c
 /** Creates a page with one new item. It may return NO_MEMORY. */
 blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const struct bzd_item *item,
                                     bzd_ref *ref_out);
-/** Makes a page of new items that have no deadline. Returns 0 if there is no memory. */
+/** Makes a page of new items. Returns 0 if there is no memory. */
 bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bzd_item *items,
                            unsigned count);
 /** Returns the bytes that an item adds to a page with these flags, plus `blob_weight` if it is a blob. */

@@ -14,7 +14,7 @@ enum { BZD_ITEM_SCRATCH = 32 };
 typedef void (*bzd_item_at_fn)(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH],
                                struct bzd_item *out);
 
-/** The items to add. None has a deadline. */
+/** The items to add. They may have deadlines only if the tree is empty. */
 struct bzd_item_source {
     size_t count;    /**< from 1 to 2^32 - 1 */
     bool is_compact; /**< The tree is to be a compact hashed tree; see place.h. */

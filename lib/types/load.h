@@ -8,11 +8,12 @@
 #include "pages/tree_load.h"
 #include "types/type.h"
 
-/** One load. The caller sets the first three fields and zeroes the rest. */
+/** One load. The caller sets the first four fields and zeroes the rest. */
 struct bzd_load {
     const blitzdb_element *elements; /**< Only the parts that the type uses are looked at. */
     size_t count;
     bool is_reversed;       /**< A list takes the last element first. */
+    bool takes_expiring;    /**< Elements may have an expiry. The collection must then be empty. */
     struct bzd_tree *trees; /**< the trees that are being loaded */
     size_t taken;           /**< the number of elements that are loaded */
     /*

@@ -144,10 +144,8 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
 static void item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH], struct bzd_item *out) {
     const struct bzd_load *load = user;
     const blitzdb_element *field = load->order[index];
-    *out = (struct bzd_item){.parts = {front_of(field, false, scratch),
-                                       bzd_element_name(field),
-                                       {field->value, field->value_size}},
-                             .hash = load->hashes[bzd_load_index(load, field)]};
+    *out = bzd_type_hash_item(field, scratch);
+    out->hash = load->hashes[bzd_load_index(load, field)];
 }
 
 static blitzdb_status load_all(struct bzd_tree *tree, struct bzd_load *load) {

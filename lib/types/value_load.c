@@ -29,7 +29,8 @@ static bool can_load(const struct bzd_value *value, const struct bzd_load *load)
         return false;
     for (size_t i = 0; i < load->count; i++)
         if (((type->parts & BZD_PART_SCORE) != 0 && isnan(load->elements[i].score)) ||
-            ((type->parts & BZD_PART_EXPIRY) != 0 && load->elements[i].expire_at_ms != 0))
+            ((type->parts & BZD_PART_EXPIRY) != 0 && !load->takes_expiring &&
+             load->elements[i].expire_at_ms != 0))
             return false;
     return true;
 }
@@ -141,7 +142,7 @@ static bool is_sparse(const struct bzd_value *value, size_t count) {
 
 blitzdb_status bzd_value_put_all(struct bzd_value *value, const blitzdb_element elements[], size_t count) {
     const struct bzd_type *type = value->type;
-    struct bzd_load load = {.elements = elements, .count = count};
+    struct bzd_load load = {.elements = elements, .count = count, .takes_expiring = value->trees->root == 0};
     struct bzd_edit put = {.kind = BZD_EDIT_PUT};
     blitzdb_status status =
         count < LOAD_COUNT_MIN || is_sparse(value, count) ? BLITZDB_OK : bzd_value_load_begin(value, &load);

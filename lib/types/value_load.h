@@ -16,8 +16,8 @@
 
 /**
  * Chooses the elements to load, and counts them in `taken`. It takes none if adding them one by one is likely
- * to be faster, if a score is NaN, if an element expires, or if the type's `can_append` refuses. The caller
- * must call bzd_value_load_end() in any case.
+ * to be faster, if a score is NaN, if an element expires without `takes_expiring`, or if the type's
+ * `can_append` refuses. The caller must call bzd_value_load_end() in any case.
  */
 blitzdb_status bzd_value_load_begin(const struct bzd_value *value, struct bzd_load *load);
 /**

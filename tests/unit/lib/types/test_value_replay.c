@@ -21,6 +21,7 @@ static blitzdb_env failing_env;
 static struct bzd_store store;
 static struct bzd_buffer edits;
 static struct bzd_value replayed, applied;
+static unsigned expiry_interval; /* Unless it is 0, the elements whose numbers are its multiples expire. */
 static unsigned allocations, failing_allocation; /* Allocations are counted from 1. */
 
 blitzdb_status real_alloc(struct bzd_arena *arena, size_t size,
@@ -72,6 +73,8 @@ static void add_edit(enum bzd_edit_kind kind, unsigned number) {
     char text[400];
     const int size = snprintf(text, sizeof text, "%*u", number % 701 == 700 ? 300 : 1, number);
     blitzdb_element element = {text, (size_t)size, &stamp, sizeof stamp, (double)(stamp % 100), 0};
+    if (expiry_interval != 0 && number % expiry_interval == 0)
+        element.expire_at_ms = 1000 + (int64_t)(stamp % 997);
     if (applied.type == &bzd_type_stream) {
         element.data = row.bytes;
         element.size = row.size;
@@ -96,7 +99,7 @@ static blitzdb_status replay(void) {
 
 static bool are_equal(const blitzdb_element *a, const blitzdb_element *b) {
     return a != NULL && bzd_slice_equal(bzd_element_name(a), bzd_element_name(b)) && a->score == b->score &&
-           bzd_slice_equal(bzd_row_value(a), bzd_row_value(b));
+           a->expire_at_ms == b->expire_at_ms && bzd_slice_equal(bzd_row_value(a), bzd_row_value(b));
 }
 
 /** Applies the edits in both ways, compares the results, and begins a new record. */
@@ -166,6 +169,30 @@ Test(value_replay, allocates_each_page_once) {
         allocations = 0;
         cr_assert_eq(replay(), BLITZDB_OK);
         cr_assert_lt(allocations, 100, "%s", types[i]->name);
+        release_values();
+    }
+}
+
+Test(value_replay, loads_expiring_fields_in_bulk) {
+    static const unsigned counts[] = {8, 100, 2000}, intervals[] = {1, 7, 700};
+    for (size_t i = 0; i < 9; i++) {
+        const unsigned count = counts[i / 3];
+        expiry_interval = intervals[i % 3];
+        create_values(&bzd_type_hash);
+        add_puts(0, count);
+        add_puts(0, 1);
+        allocations = 0;
+        cr_assert_eq(replay(), BLITZDB_OK);
+        cr_assert_lt(allocations, 100);
+        release_values();
+        create_values(&bzd_type_hash);
+        for (unsigned first = 0; first <= count; first += count) {
+            add_puts(first, count);
+            add_puts(first, 1);
+            compare();
+            cr_assert_eq(bzd_tree_count_expired(replayed.trees, 1500),
+                         bzd_tree_count_expired(applied.trees, 1500));
+        }
         release_values();
     }
 }
