@@ -226,7 +226,7 @@ static void go_on(struct bzd_compaction *at, struct bzd_store *store) {
     at->is_passing = false;
 }
 
-static bool work(struct bzd_compaction *at, struct bzd_store *store, bool is_quiet) {
+static bool work(struct bzd_compaction *at, struct bzd_store *store, bool is_quiet, bool may_begin) {
     struct bzd_heap *heap = &store->heap;
     bool has_worked = bzd_heap_has_dropped(heap);
     bzd_heap_free_spares(heap, true);
@@ -239,7 +239,7 @@ static bool work(struct bzd_compaction *at, struct bzd_store *store, bool is_qui
     for (unsigned i = 0; i < BZD_HEAP_ARENAS && !at->is_passing; i++)
         if (!bzd_arena_release_spare_runs(&heap->arenas[i]))
             return true;
-    if (at->is_passing || begin_pass(at, heap)) {
+    if (at->is_passing || (may_begin && begin_pass(at, heap))) {
         go_on(at, store);
         return true;
     }
@@ -248,10 +248,10 @@ static bool work(struct bzd_compaction *at, struct bzd_store *store, bool is_qui
     return has_worked;
 }
 
-bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, bool is_quiet) {
+bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, bool is_quiet, bool may_begin) {
     if (atomic_exchange(&compaction->is_taken, true))
         return false;
-    bool has_more = work(compaction, store, is_quiet);
+    bool has_more = work(compaction, store, is_quiet, may_begin);
     atomic_store(&compaction->has_more, has_more);
     atomic_store(&compaction->is_taken, false);
     return has_more;

@@ -39,10 +39,10 @@ struct bzd_compaction {
 
 /**
  * Works for about a quarter of a millisecond, and returns true if there is more to do. The caller holds no
- * lock. A pass begins only if `is_quiet` is true, by which the caller says that defragmentation is due and
- * that no other data is about to be removed.
+ * lock. Memory is returned to the system only if `is_quiet` is true, by which the caller says that no other
+ * data is about to be removed. A new pass also needs `may_begin`.
  */
-bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, bool is_quiet);
+bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, bool is_quiet, bool may_begin);
 
 /**
  * Does one step of a compaction pass that the caller has begun. Returns true if the pass is complete. The

@@ -259,8 +259,9 @@ static bool drain_awaits_compression(const struct bzd_store *store, const struct
 }
 
 /** Ends the drain of an arena when all its shards are through with it, and begins one when it is worth it and
- * `waits` is false. Otherwise gives idle pages back; true: there may be more. */
-static bool manage_arena(const struct bzd_store *store, struct bzd_arena *arena, bool waits) {
+ * not too much is about to be removed anyway. Otherwise gives idle pages back; true: there may be more. */
+static bool manage_arena(const struct bzd_store *store, struct bzd_arena *arena, bool is_expiring,
+                         bool may_begin) {
     uint32_t drain = bzd_arena_drain(arena);
     uint32_t shards = 0, with_signs = 0, not_done = 0;
     for (uint32_t i = 0; i < store->shard_count; i++) {
@@ -273,9 +274,9 @@ static bool manage_arena(const struct bzd_store *store, struct bzd_arena *arena,
     }
     if (drain != 0 && not_done == 0)
         bzd_arena_end_drain(arena, drain);
-    if (waits || drain_awaits_compression(store, arena))
+    if (is_expiring || drain_awaits_compression(store, arena))
         return false;
-    if (with_signs * 4 <= shards)
+    if (may_begin && with_signs * 4 <= shards)
         (void)bzd_arena_begin_drain(arena);
     return with_signs == 0 && bzd_arena_drain(arena) == 0 && bzd_arena_trim(arena);
 }
@@ -298,13 +299,13 @@ bool bzd_sweep_round(struct bzd_core *core) {
     bool is_expiring = bzd_expire_round(core);
     is_expiring |= free_detached(store);
     const enum bzd_defrag_effort effort = bzd_defrag_schedule_effort(&core->defrag_schedule, store);
-    const bool waits = is_expiring || effort == BZD_DEFRAG_POSTPONED;
-    if (effort != BZD_DEFRAG_POSTPONED)
+    const bool may_begin = effort != BZD_DEFRAG_POSTPONED;
+    if (may_begin)
         look_around(core, is_expiring ? LOOKS_IF_BUSY : looks_due(core, effort), &cost);
     work(core, &cost);
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
-        trimmed |= manage_arena(store, &store->arenas[i], waits);
-    bool compacts = bzd_compact(&core->compaction, store, !waits && !any_is_busy(store));
+        trimmed |= manage_arena(store, &store->arenas[i], is_expiring, may_begin);
+    bool compacts = bzd_compact(&core->compaction, store, !is_expiring && !any_is_busy(store), may_begin);
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         bzd_arena_end_sweep(&store->arenas[i]);
     if (is_expiring || trimmed || compacts || any_is_busy(store))
