@@ -3,12 +3,18 @@
 #include "types/type_hash.h"
 #include "types/type_sorted_set.h"
 
-enum { PUTS_MAX = 128, FILTER_WORDS = 16 };
+/* Above PUTS_MAX, it becomes likely that two names have the same hash, which would waste the attempt. */
+enum { PUTS_MAX = 4096, STACK_PUTS_MAX = 128, SLOTS_FOR_PUT = 4 };
 
 /** A blob that no page refers to. It holds the old or the new version of a field of a hash. */
 struct held_blob {
     uint8_t stub[BZD_STUB_SIZE];
     bool is_old; /**< The blob is the old version, which is put back only if the call is undone. */
+};
+
+union unfinished {
+    struct held_blob blob;
+    struct bzd_score_change score;
 };
 
 /** The state of the edits that are made in place. The edits that undo them are in the editing's `taken`. */
@@ -20,12 +26,9 @@ struct bzd_puts {
      */
     struct bzd_buffer deferred;
     uint8_t deferred_room[BZD_EDITING_ROOM];
-    uint32_t hashes[PUTS_MAX];
-    uint64_t filter[FILTER_WORDS]; /**< a Bloom filter of `hashes` */
-    union unfinished {
-        struct held_blob blob;
-        struct bzd_score_change score;
-    } unfinished[PUTS_MAX];
+    uint32_t *hashes; /**< A hash table with linear probing holds the hashes of the edited names. */
+    size_t slot_count;
+    union unfinished *unfinished;
 };
 
 /** Applies an edit at once, and keeps the edit that undoes it. */
@@ -105,13 +108,14 @@ static void end_replacement(struct bzd_tree *tree, const struct held_blob *blob,
 
 /** Adds the hash of a name. Returns false if it is there already, because a name must not change twice. */
 static bool add_hash(struct bzd_puts *puts, uint32_t hash) {
-    uint64_t *word = &puts->filter[hash / 64 % FILTER_WORDS];
-    const uint64_t bit = UINT64_C(1) << hash % 64;
-    for (size_t i = 0; (*word & bit) != 0 && i < puts->count; i++)
-        if (puts->hashes[i] == hash)
+    hash += hash == 0; /* An empty slot is 0. */
+    /* The factor spreads the hashes of names in scan order, which are close together. */
+    size_t at = (uint64_t)(hash * UINT32_C(2654435761)) * puts->slot_count >> 32;
+    for (; puts->hashes[at] != 0; at = (at > 0 ? at : puts->slot_count) - 1)
+        if (puts->hashes[at] == hash)
             return false;
-    *word |= bit;
-    puts->hashes[puts->count++] = hash;
+    puts->hashes[at] = hash;
+    puts->count++;
     return true;
 }
 
@@ -178,13 +182,15 @@ static bool suits_request(struct bzd_editing *editing, const struct bzd_request 
            bzd_editing_find(editing, bzd_element_name(request->elements), &found) != NULL;
 }
 
-blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const struct bzd_request *request,
-                                blitzdb_status (*run)(struct bzd_editing *, const struct bzd_request *)) {
+/** `room` must have space for one ::unfinished and SLOTS_FOR_PUT hashes for each element of the request. */
+static blitzdb_status run_puts(struct bzd_editing *editing, const struct bzd_request *request,
+                               blitzdb_status (*run)(struct bzd_editing *, const struct bzd_request *),
+                               void *room) {
     struct bzd_puts puts; /* It is not zeroed, because that would be slow. */
-    if (!suits_request(editing, request))
-        return BLITZDB_BUSY;
     puts.count = puts.unfinished_count = 0;
-    memset(puts.filter, 0, sizeof puts.filter);
+    puts.unfinished = room;
+    puts.slot_count = SLOTS_FOR_PUT * request->count;
+    puts.hashes = memset(puts.unfinished + request->count, 0, puts.slot_count * sizeof *puts.hashes);
     puts.deferred = (struct bzd_buffer){.env = editing->edits.env};
     puts.has_record = false;
     editing->puts = &puts;
@@ -200,4 +206,20 @@ blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const struct bzd_re
     else
         editing->edits.size = editing->outcome.added = editing->outcome.updated = editing->expired_fields = 0;
     return bzd_editing_end_in_place(editing, &puts.record, status);
+}
+
+blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const struct bzd_request *request,
+                                blitzdb_status (*run)(struct bzd_editing *, const struct bzd_request *)) {
+    enum { PUT_BYTES = sizeof(union unfinished) + SLOTS_FOR_PUT * sizeof(uint32_t) };
+    _Alignas(union unfinished) uint8_t room[STACK_PUTS_MAX * PUT_BYTES];
+    if (!suits_request(editing, request))
+        return BLITZDB_BUSY;
+    struct bzd_buffer larger = {.env = editing->edits.env};
+    if (request->count > STACK_PUTS_MAX &&
+        bzd_buffer_reserve(&larger, request->count * PUT_BYTES) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    const blitzdb_status status = run_puts(editing, request, run, larger.data != NULL ? larger.data : room);
+    if (larger.data != NULL)
+        bzd_buffer_deinit(&larger);
+    return status;
 }

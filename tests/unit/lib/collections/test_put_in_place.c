@@ -208,6 +208,33 @@ Test(put_in_place, copies_no_node) {
     }
 }
 
+/* The state of such a call does not fit on the stack. Each allocation fails in turn. */
+Test(put_in_place, expires_hundreds_of_fields_atomically_without_a_copy) {
+    static blitzdb_element fields[NAMES];
+    const int64_t at_ms = mem_env_now_ms(disk) + HOUR_MS;
+    fill("bulk", HASH, 0, 10 * NAMES, at_ms);
+    fill("model", HASH, 0, 10 * NAMES, at_ms);
+    for (unsigned i = 0; i < NAMES; i++)
+        fields[i] = (blitzdb_element){.data = names[i], .size = (size_t)sprintf(names[i], "%08u", i)};
+    const bzd_ref root = value_of("bulk").trees->root;
+
+    blitzdb_status status = BLITZDB_NO_MEMORY;
+    for (unsigned nth = 1; status == BLITZDB_NO_MEMORY; nth++) {
+        expect_same("bulk", "model");
+        mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth});
+        status = blitzdb_hash_expire_at(db, T("bulk"), NAMES, fields, at_ms + 1, 0, NULL, NULL);
+        mem_env_disarm(disk);
+    }
+
+    OK(status);
+    cr_assert_eq(value_of("bulk").trees->root, root);
+    for (unsigned i = 0; i < NAMES; i++)
+        OK(blitzdb_hash_expire_at(db, T("model"), 1, &fields[i], at_ms + 1, 0, NULL, NULL));
+    expect_same("bulk", "model");
+    reopen();
+    expect_same("bulk", "model");
+}
+
 Test(put_in_place, treats_expired_fields_as_absent) {
     fill("k", HASH, 0, NAMES, 0);
     fill("k", HASH, 0, 2, mem_env_now_ms(disk) + 1);
