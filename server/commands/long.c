@@ -1,5 +1,7 @@
 #include "commands/long.h"
 
+#include <blitzdb/eviction.h>
+
 #include "catalog/key_search.h"
 #include "commands/data.h"
 
@@ -17,16 +19,34 @@ static int64_t length_of(const struct bzs_call *call, struct bzs_slice key) {
     return status == BLITZDB_OK ? (int64_t)length : 0;
 }
 
+bool bzs_long_length(const struct bzs_call *call) {
+    return length_of(call, call->argv[1]) >= BZS_LONG_ELEMENTS;
+}
+
+uint64_t bzs_long_weight(const struct bzs_call *call, struct bzs_slice key, uint64_t count) {
+    if (count < BZS_WEIGHED_ELEMENTS || count >= BZS_LONG_ELEMENTS)
+        return count;
+    blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
+    if (blitzdb_inspect(call->db, key.data, key.size, &info) != BLITZDB_OK || info.value_size == 0)
+        return count;
+    const uint64_t weight = info.memory_bytes / info.value_size * count / BZS_WEIGHT_BYTES;
+    return weight > count ? weight : count;
+}
+
+static uint64_t weight_of(const struct bzs_call *call, struct bzs_slice key) {
+    return bzs_long_weight(call, key, (uint64_t)length_of(call, key));
+}
+
 bool bzs_long_keys(const struct bzs_call *call) {
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
     size_t count = bzs_keys_find(call->command, call->argv, call->argc, ranges);
-    int64_t elements = 0;
+    uint64_t elements = 0;
     for (size_t i = 0; i < count; i++) {
         if ((ranges[i].flags & BZS_OW) != 0)
             continue;
         for (size_t key = ranges[i].first; key <= ranges[i].last && elements < BZS_LONG_ELEMENTS;
              key += ranges[i].step)
-            elements += length_of(call, call->argv[key]);
+            elements += weight_of(call, call->argv[key]);
     }
     return elements >= BZS_LONG_ELEMENTS;
 }
@@ -41,9 +61,9 @@ static bool has_many_lookups(const struct bzs_call *call, bool uses_smallest) {
     if (count == 0 || (ranges[count - 1].flags & BZS_OW) != 0)
         return false;
     const struct bzs_key_range *sources = &ranges[count - 1];
-    const int64_t source_count = (int64_t)(sources->last - sources->first) + 1;
+    const size_t source_count = sources->last - sources->first + 1;
     for (size_t key = sources->first; key <= (uses_smallest ? sources->last : sources->first); key++)
-        if (length_of(call, call->argv[key]) * source_count < BZS_LONG_ELEMENTS)
+        if (weight_of(call, call->argv[key]) * source_count < BZS_LONG_ELEMENTS)
             return false;
     return bzs_long_keys(call);
 }
@@ -129,17 +149,20 @@ bool bzs_long_ranks(const struct bzs_call *call) {
     int64_t first, last;
     if (!bzs_parse_integer(call->argv[2], &first) || !bzs_parse_integer(call->argv[3], &last))
         return false;
-    if ((first < 0) == (last < 0) && last - first < BZS_LONG_ELEMENTS)
+    if ((first < 0) == (last < 0) && last - first < BZS_WEIGHED_LIMIT)
         return false;
     int64_t length = length_of(call, call->argv[1]);
-    return index_of(last, length) - index_of(first, length) >= BZS_LONG_ELEMENTS;
+    int64_t count = index_of(last, length) - index_of(first, length);
+    return count > 0 && bzs_long_weight(call, call->argv[1], (uint64_t)count) >= BZS_LONG_ELEMENTS;
 }
 
 bool bzs_long_count(const struct bzs_call *call) {
     size_t index = call->argc > 4 && bzs_arg_is(call->argv[call->argc - 2], "count") ? call->argc - 1 : 2;
     int64_t count;
     return call->argc > 2 && bzs_parse_integer(call->argv[index], &count) &&
-           (count <= -BZS_LONG_ELEMENTS || (count >= BZS_LONG_ELEMENTS && bzs_long_keys(call)));
+           bzs_long_limit(call, call->argv[index == 2 ? 1 : 2],
+                          count < 0 ? -(uint64_t)count : (uint64_t)count) &&
+           (count < 0 || bzs_long_keys(call));
 }
 
 bool bzs_long_arguments(const struct bzs_call *call) {

@@ -15,10 +15,34 @@
 enum { BZS_LONG_ELEMENTS = 4096 };
 
 /**
- * Returns true if the keys that the call reads hold at least ::BZS_LONG_ELEMENTS elements in total. A string
- * counts as a number of elements that is proportional to its size.
+ * The weight of some elements is their number, or their size in units of ::BZS_WEIGHT_BYTES if that is more.
+ * A call is also long if its elements weigh ::BZS_LONG_ELEMENTS, which is 32 MiB. A smaller reply takes half
+ * the CPU time in the worker, because the worker reuses its buffers (see ::BZS_SPARE_BYTES_MAX).
  */
+enum { BZS_WEIGHT_BYTES = 8192 };
+
+/**
+ * Weighing needs another lookup, which would slow down small commands. So the size is ignored if a call has
+ * fewer than ::BZS_WEIGHED_ELEMENTS elements, or if its arguments limit it to fewer than ::BZS_WEIGHED_LIMIT.
+ */
+enum { BZS_WEIGHED_ELEMENTS = 128, BZS_WEIGHED_LIMIT = 1025 };
+
+/** Estimates the weight of `count` elements of a key from their average size. */
+uint64_t bzs_long_weight(const struct bzs_call *call, struct bzs_slice key, uint64_t count);
+
+/** Returns true if a call with this limit on the number of elements can be long. */
+static inline bool bzs_long_limit(const struct bzs_call *call, struct bzs_slice key, uint64_t limit) {
+    return limit >= BZS_WEIGHED_LIMIT && bzs_long_weight(call, key, limit) >= BZS_LONG_ELEMENTS;
+}
+
+/** Returns true if the collections that the call reads weigh at least ::BZS_LONG_ELEMENTS in total. */
 bool bzs_long_keys(const struct bzs_call *call);
+
+/**
+ * Returns true if the key in argument 1 has at least ::BZS_LONG_ELEMENTS elements, whatever their size. A
+ * string counts as a number of elements that is proportional to its size.
+ */
+bool bzs_long_length(const struct bzs_call *call);
 
 /** Works like bzs_long_keys() for an intersection, which looks up only the members of its smallest key. */
 bool bzs_long_intersection(const struct bzs_call *call);
@@ -32,14 +56,13 @@ bool bzs_long_intersection_count(const struct bzs_call *call);
 /** Works like bzs_long_keys() for a difference, which looks up only the members of its first key. */
 bool bzs_long_difference(const struct bzs_call *call);
 
-/**
- * Returns true if the ranks in arguments 2 and 3 span ::BZS_LONG_ELEMENTS elements of the key in argument 1.
- */
+/** Returns true if the ranks in arguments 2 and 3 span a weight of ::BZS_LONG_ELEMENTS in the key in
+ * argument 1. */
 bool bzs_long_ranks(const struct bzs_call *call);
 
 /**
- * Returns true if the count asks for ::BZS_LONG_ELEMENTS elements, and either the keys have that many or a
- * negative count allows repeats. The count is argument 2, or the last argument if it follows the word COUNT.
+ * Returns true if the elements that the count asks for weigh at least ::BZS_LONG_ELEMENTS. A negative count
+ * allows repeats. The count is argument 2, or the last argument if it follows the word COUNT.
  */
 bool bzs_long_count(const struct bzs_call *call);
 

@@ -271,7 +271,7 @@ const struct bzs_command bzs_commands_hash[] = {
      .tips = "nondeterministic_output_order"},
     {.name = "hkeys",
      .handler = run_hkeys,
-     .is_long = bzs_long_keys,
+     .is_long = bzs_long_length,
      .arity = 2,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

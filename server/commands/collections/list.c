@@ -203,8 +203,14 @@ static int note_match(void *is_found, uint64_t index) {
     return 1;
 }
 
+/** Returns the number of comparisons that make a search long. Each reads at most the size of `wanted`. */
+static uint64_t long_search_length(struct bzs_slice wanted) {
+    return wanted.size <= BZS_WEIGHT_BYTES ? BZS_LONG_ELEMENTS
+                                           : 1 + (size_t)BZS_LONG_ELEMENTS * BZS_WEIGHT_BYTES / wanted.size;
+}
+
 /**
- * Returns true if the list is large and the match with this rank is not among the first ::BZS_LONG_ELEMENTS
+ * Returns true if the list is large and the match with this rank is not among the first long_search_length()
  * elements that a search visits. `rank` has the meaning of RANK in LPOS, and 0 means that the search visits
  * the whole list.
  */
@@ -212,10 +218,10 @@ static bool searches_far(const struct bzs_call *call, struct bzs_slice wanted, i
     struct bzs_slice key = call->argv[1];
     bool is_found = false;
 
-    if (!bzs_long_keys(call))
+    if (!(wanted.size <= BZS_WEIGHT_BYTES ? bzs_long_length(call) : bzs_long_keys(call)))
         return false;
-    return blitzdb_list_find(call->db, key.data, key.size, wanted.data, wanted.size, rank, BZS_LONG_ELEMENTS,
-                             note_match, &is_found) != BLITZDB_OK ||
+    return blitzdb_list_find(call->db, key.data, key.size, wanted.data, wanted.size, rank,
+                             long_search_length(wanted), note_match, &is_found) != BLITZDB_OK ||
            !is_found;
 }
 
@@ -238,7 +244,7 @@ static bool lpos_is_long(const struct bzs_call *call) {
         if (!bzs_parse_integer(call->argv[i + 1], option))
             return false;
     }
-    if (passed_max > 0 && passed_max < BZS_LONG_ELEMENTS)
+    if (passed_max > 0 && (uint64_t)passed_max < long_search_length(call->argv[2]))
         return false;
     int64_t last_rank;
     if (call->argc % 2 == 0 || count <= 0 ||

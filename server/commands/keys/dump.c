@@ -63,7 +63,7 @@ static bool is_long_dump(const struct bzs_call *call) {
     blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
 
     return blitzdb_inspect(call->db, call->argv[1].data, call->argv[1].size, &info) == BLITZDB_OK &&
-           (info.memory_bytes >= LONG_BYTES || bzs_long_keys(call));
+           (info.memory_bytes >= LONG_BYTES || bzs_long_length(call));
 }
 
 /** What stands behind the payload of RESTORE. */

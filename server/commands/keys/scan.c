@@ -267,8 +267,8 @@ bool bzs_scan_is_long(const struct bzs_call *call) {
     int64_t count = 0;
 
     for (size_t i = 3; i + 1 < call->argc; i++)
-        if (bzs_arg_is(call->argv[i], "count") && bzs_parse_integer(call->argv[i + 1], &count) &&
-            count >= BZS_LONG_ELEMENTS)
+        if (bzs_arg_is(call->argv[i], "count") && bzs_parse_integer(call->argv[i + 1], &count) && count > 0 &&
+            bzs_long_limit(call, call->argv[1], (uint64_t)count))
             return bzs_long_keys(call);
     return false;
 }

@@ -176,6 +176,7 @@ static bool reads_few(const struct bzs_call *call) {
         i += is_by || is_get || bzs_arg_is(word, "store");
     }
     return keeps_order && limit >= 0 && limit < BZS_LONG_ELEMENTS / (get_count + 1) &&
+           !bzs_long_limit(call, key, (uint64_t)limit) &&
            blitzdb_type_of(call->db, key.data, key.size, &type) == BLITZDB_OK && type != BLITZDB_TYPE_SET;
 }
 

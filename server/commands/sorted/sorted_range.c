@@ -139,19 +139,22 @@ static blitzdb_status measure(const struct bzs_call *call, const struct request 
 }
 
 /**
- * Returns true if the range has many elements. It looks up the key only if the arguments alone do not decide.
+ * Returns true if the range has many or large elements. It looks up the key only if the arguments alone do
+ * not decide.
  */
 static bool is_long(const struct bzs_call *call, unsigned form) {
     struct request request;
     const blitzdb_range *range = &request.range;
     uint64_t count = 0;
 
-    if (parse(call, form, &request) != NULL || (request.limit >= 0 && request.limit < BZS_LONG_ELEMENTS))
+    if (parse(call, form, &request) != NULL ||
+        (request.limit >= 0 && !bzs_long_limit(call, request.key, (uint64_t)request.limit)))
         return false;
     if (range->kind == BY_RANK && (range->first < 0) == (range->last < 0) &&
-        range->last - range->first < BZS_LONG_ELEMENTS)
+        range->last - range->first < BZS_WEIGHED_LIMIT)
         return false;
-    return measure(call, &request, &count) == BLITZDB_OK && count >= BZS_LONG_ELEMENTS;
+    return measure(call, &request, &count) == BLITZDB_OK &&
+           bzs_long_weight(call, request.key, count) >= BZS_LONG_ELEMENTS;
 }
 
 static bool long_by_options(const struct bzs_call *call) {

@@ -50,13 +50,16 @@ static bool is_long(const struct bzs_call *call) {
     struct bzs_call trial = *call;
     blitzdb_stream_span span;
     uint64_t count;
+    int64_t limit;
+    if (call->argc > 5 && bzs_parse_integer(call->argv[5], &limit) && limit > 0 &&
+        !bzs_long_limit(call, key, (uint64_t)limit))
+        return false;
     trial.reply = &nowhere;
-    bool is_open = !bzs_stream_asks_for_few(call, 5) &&
-                   read_span(&trial, call->command->handler == run_xrevrange, &span);
+    bool is_open = read_span(&trial, call->command->handler == run_xrevrange, &span);
     bzs_reply_deinit(&nowhere);
     return is_open &&
            blitzdb_stream_range(call->db, key.data, key.size, &span, NULL, NULL, &count) == BLITZDB_OK &&
-           count >= BZS_LONG_ELEMENTS;
+           bzs_long_weight(call, key, count) >= BZS_LONG_ELEMENTS;
 }
 
 const struct bzs_command bzs_commands_stream_range[] = {

@@ -366,8 +366,11 @@ static uint64_t estimate_undelivered(const struct bzs_call *call, const struct b
                : 0;
 }
 
-/** Estimates the entries that the call would read from one stream if it had no limit. */
-static uint64_t count_entries(const struct bzs_call *call, const struct bzs_wake_condition *condition,
+/**
+ * Estimates the weight of the entries that the call would read from one stream if it had no limit.
+ * Undelivered entries are only counted, because weighing them would slow down every poll of a consumer group.
+ */
+static uint64_t weigh_entries(const struct bzs_call *call, const struct bzs_wake_condition *condition,
                               size_t i) {
     const struct bzs_slice key = call->argv[condition->first + i];
     blitzdb_stream_id after;
@@ -375,13 +378,14 @@ static uint64_t count_entries(const struct bzs_call *call, const struct bzs_wake
         return estimate_undelivered(call, condition, key);
     if (!bzs_stream_id_parse(call->argv[id_index(condition, i)], 0, &after))
         return 0;
-    return condition->group != 0 ? count_pending(call, condition, key, after)
-                                 : bzs_stream_count_after(call->db, key, after);
+    const uint64_t count = condition->group != 0 ? count_pending(call, condition, key, after)
+                                                 : bzs_stream_count_after(call->db, key, after);
+    return bzs_long_weight(call, key, count);
 }
 
 /**
- * Returns true if the call would read many entries. A call with BLOCK is never offloaded, because a pool
- * thread could not block if the entries were gone by then.
+ * Returns true if the call would read many or large entries. A call with BLOCK is never offloaded, because a
+ * pool thread could not block if the entries were gone by then.
  */
 static bool is_long(const struct bzs_call *call) {
     struct bzs_reply nowhere = {.failed = true};
@@ -389,11 +393,12 @@ static bool is_long(const struct bzs_call *call) {
     struct reading reading;
     uint64_t count = 0;
     trial.reply = &nowhere;
-    bool is_open = read_options(&trial, &reading) && reading.condition.timeout.until_ms == 0 &&
-                   (reading.limit == 0 || reading.limit >= BZS_LONG_ELEMENTS);
+    bool is_open =
+        read_options(&trial, &reading) && reading.condition.timeout.until_ms == 0 &&
+        (reading.limit == 0 || bzs_long_limit(call, call->argv[reading.condition.first], reading.limit));
     bzs_reply_deinit(&nowhere);
     for (size_t i = 0; is_open && i < reading.condition.count; i++)
-        count += count_entries(call, &reading.condition, i);
+        count += weigh_entries(call, &reading.condition, i);
     return count >= BZS_LONG_ELEMENTS;
 }
 

@@ -1,0 +1,36 @@
+"""A case of background_commands.py with collections that have few but large elements."""
+
+from durability_cases import is_silent
+from wire import encode, expect
+
+LENGTH = 1200
+ELEMENT = "%032000d"
+
+# Each row has the command that adds an element, the long commands and the short commands.
+TYPES = [
+    ("HSET k {}", ["HGETALL k", "HSCAN k 0 COUNT 1100", "HRANDFIELD k -1100 WITHVALUES"], ["HKEYS k"]),
+    ("RPUSH k", ["LRANGE k 0 1100", "SORT k ALPHA LIMIT 0 1", "LPOS k " + ELEMENT % (LENGTH - 1)],
+     ["LRANGE k 1000 -1", "LPOS k absent", "LPOS k " + ELEMENT % 5]),
+    ("SADD k", ["SMEMBERS k", "SUNIONSTORE union k", "SINTERCARD 2 k k", "SRANDMEMBER k 1100"],
+     ["SRANDMEMBER k 150"]),
+    ("ZADD k {}", ["ZRANGE k 0 -1", "ZRANGEBYSCORE k 0 1100"], ["ZRANGEBYSCORE k 0 150"]),
+    ("XADD k 1-{} field", ["XRANGE k - +", "XRANGE k - + COUNT 1100", "XREAD STREAMS k 0"],
+     ["XRANGE k - + COUNT 150", "XREAD STREAMS k 1-1000"]),
+]
+
+
+def few_large_elements(stage):
+    """A command needs a pool thread if it reads many bytes, and not merely because its key is large."""
+    for add, long_commands, short_commands in TYPES:
+        with stage.pool_held():
+            stage.run(*(add.format(i) + " " + ELEMENT % i for i in range(LENGTH)))
+            waiting = {line: stage.client() for line in long_commands}
+            for line, client in waiting.items():
+                client.connection.sendall(encode(*line.split()))
+            stage.run(*short_commands)
+            for line, client in waiting.items():
+                expect(is_silent(client), "%.40s waits for the pool" % line)
+        for line, client in waiting.items():
+            reply = client.read()
+            expect(reply and isinstance(reply, (list, int)), "%.40s returns its result" % line)
+        stage.run("FLUSHALL")
