@@ -211,14 +211,18 @@ static blitzdb_status run_puts(struct bzd_editing *editing, const struct bzd_req
 blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const struct bzd_request *request,
                                 blitzdb_status (*run)(struct bzd_editing *, const struct bzd_request *)) {
     enum { PUT_BYTES = sizeof(union unfinished) + SLOTS_FOR_PUT * sizeof(uint32_t) };
-    _Alignas(union unfinished) uint8_t room[STACK_PUTS_MAX * PUT_BYTES];
+    union {
+        union unfinished unfinished[STACK_PUTS_MAX];
+        uint32_t hashes[STACK_PUTS_MAX * (PUT_BYTES / sizeof(uint32_t))];
+    } room;
     if (!suits_request(editing, request))
         return BLITZDB_BUSY;
     struct bzd_buffer larger = {.env = editing->edits.env};
     if (request->count > STACK_PUTS_MAX &&
         bzd_buffer_reserve(&larger, request->count * PUT_BYTES) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
-    const blitzdb_status status = run_puts(editing, request, run, larger.data != NULL ? larger.data : room);
+    const blitzdb_status status =
+        run_puts(editing, request, run, larger.data != NULL ? larger.data : (void *)&room);
     if (larger.data != NULL)
         bzd_buffer_deinit(&larger);
     return status;

@@ -56,8 +56,7 @@ bool bzs_long_intersection_count(const struct bzs_call *call);
 /** Works like bzs_long_keys() for a difference, which looks up only the members of its first key. */
 bool bzs_long_difference(const struct bzs_call *call);
 
-/** Returns true if the ranks in arguments 2 and 3 span a weight of ::BZS_LONG_ELEMENTS in the key in
- * argument 1. */
+/** Returns true if the elements between the ranks in arguments 2 and 3 weigh ::BZS_LONG_ELEMENTS. */
 bool bzs_long_ranks(const struct bzs_call *call);
 
 /**
