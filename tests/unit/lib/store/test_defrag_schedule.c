@@ -1,4 +1,6 @@
 /* Maintenance scans the keys only when that is likely to free memory that writers would not reuse. */
+#include <semaphore.h>
+
 #include "write/core.h" /* before the fixture, whose `db` its parameters would shadow */
 
 #include "db_fixture.h"
@@ -7,8 +9,8 @@ TestSuite(defrag_schedule, .init = fixture_open, .fini = fixture_close, .timeout
 
 enum { SMALL = 200, LARGE = 5000, DATA_BYTES = 16 << 20 };
 
-/** The number of blocks that defragmentation has looked at. */
-static unsigned examined;
+/** The number of blocks that defragmentation has looked at, and of large values among them. */
+static unsigned examined, examined_large;
 
 bool real_should_move(struct bzd_arena *arena, bzd_ref ref,
                       size_t size) __asm__("__real_bzd_arena_should_move");
@@ -17,13 +19,14 @@ bool counted_should_move(struct bzd_arena *arena, bzd_ref ref,
 
 bool counted_should_move(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     examined++;
+    examined_large += size >= LARGE;
     return real_should_move(arena, ref, size);
 }
 
 /** Runs maintenance until it has paused this often, and returns the number of blocks that it has looked at.
  */
 static unsigned maintain(unsigned pauses, bool with_writes) {
-    examined = 0;
+    examined = examined_large = 0;
     for (unsigned i = 0; i < pauses; i++) {
         if (with_writes)
             cr_assert_eq(set_text(db, "busy", "value"), BLITZDB_OK);
@@ -80,4 +83,46 @@ Test(defrag_schedule, an_idle_database_is_hardly_sampled) {
     const unsigned at_first = maintain(30, false);
     (void)maintain(30, false);
     cr_assert_lt(maintain(30, false), at_first / 8);
+}
+
+Test(defrag_schedule, whole_free_runs_need_no_pass) {
+    enum { KEYS = DATA_BYTES / LARGE / 4 };
+    for (size_t key = 0; key < KEYS; key++)
+        set_key(key, LARGE);
+    (void)maintain(2, false);
+    for (size_t key = KEYS / 2; key < KEYS; key++)
+        cr_assert_eq(blitzdb_del(db, &key, sizeof key), BLITZDB_OK);
+    (void)maintain(2, false);
+    cr_assert_eq(examined_large, 0);
+}
+
+static _Atomic unsigned rounds;
+static sem_t swept;
+
+bool real_sweep(struct bzd_core *core) __asm__("__real_bzd_sweep_round");
+bool counted_sweep(struct bzd_core *core) __asm__("__wrap_bzd_sweep_round");
+bool real_evict(struct bzd_core *core) __asm__("__real_bzd_evict_round");
+bool counted_evict(struct bzd_core *core) __asm__("__wrap_bzd_evict_round");
+
+bool counted_sweep(struct bzd_core *core) {
+    if (core->has_thread)
+        sem_post(&swept);
+    return real_sweep(core);
+}
+
+/** Every round of maintenance makes this call. */
+bool counted_evict(struct bzd_core *core) {
+    rounds++;
+    return real_evict(core);
+}
+
+Test(defrag_schedule, short_pauses_of_the_thread_add_no_sweeps) {
+    blitzdb_options options = fixture_options();
+    options.background = BLITZDB_BACKGROUND_THREAD;
+    options.sync_interval_ms = 2;
+    cr_assert_eq(sem_init(&swept, 0, 0), 0);
+    fixture_reopen(&options);
+    for (unsigned sweeps = 0; sweeps < 5;)
+        sweeps += sem_wait(&swept) == 0;
+    cr_assert_geq(rounds, 100);
 }
