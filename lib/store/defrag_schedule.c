@@ -6,8 +6,10 @@ enum {
      * TOLERATED_BYTES plus an eighth of the data. */
     UNUSED_BYTES_MAX = 32 * 1024 * 1024,
     TOLERATED_BYTES = 512 * 1024,
-    /* A growth of this size raises the effort, until each shard has been sampled a few times. */
-    GROWTH_BYTES_MIN = 64 * 1024,
+    /* A growth of this size raises the effort, and a decrease of this size counts as progress. */
+    CHANGE_BYTES_MIN = 64 * 1024,
+    /* The full effort samples each of the usual 128 shards once in 8 pauses. */
+    PAUSES_WITHOUT_PROGRESS_MAX = 10,
     FULL_EFFORT_PAUSES = 32,
 };
 
@@ -25,12 +27,16 @@ enum bzd_defrag_effort bzd_defrag_schedule_effort(struct bzd_defrag_schedule *sc
     const uint64_t unused = count_unused_bytes(store), least = schedule->unused_bytes;
     if (unused < least)
         schedule->unused_bytes = unused;
-    if (!schedule->is_running && schedule->postponements < POSTPONEMENTS_MAX && unused < UNUSED_BYTES_MAX &&
-        unused <= least + TOLERATED_BYTES + bzd_store_claimed_bytes(store) / 8 &&
-        bzd_store_count_writes(store) != schedule->writes)
-        return BZD_DEFRAG_POSTPONED;
-    schedule->is_running = true;
-    if (unused >= least + GROWTH_BYTES_MIN) {
+    if (schedule->pauses_left == 0) {
+        const bool has_writes = bzd_store_count_writes(store) != schedule->writes;
+        if (has_writes && schedule->postponements < POSTPONEMENTS_MAX && unused < UNUSED_BYTES_MAX &&
+            unused <= least + TOLERATED_BYTES + bzd_store_claimed_bytes(store) / 8)
+            return BZD_DEFRAG_POSTPONED;
+        schedule->pauses_left = has_writes ? PAUSES_WITHOUT_PROGRESS_MAX : 1;
+        schedule->progress_bytes = unused;
+        schedule->postponements = 0;
+    }
+    if (unused >= least + CHANGE_BYTES_MIN) {
         schedule->unused_bytes = unused;
         schedule->pauses = 0;
     }
@@ -38,8 +44,16 @@ enum bzd_defrag_effort bzd_defrag_schedule_effort(struct bzd_defrag_schedule *sc
 }
 
 void bzd_defrag_schedule_pause(struct bzd_defrag_schedule *schedule, const struct bzd_store *store) {
-    const bool was_running = atomic_exchange(&schedule->is_running, false);
-    schedule->postponements = was_running ? 0 : schedule->postponements + 1;
-    schedule->pauses += was_running;
+    const uint64_t unused = count_unused_bytes(store);
+    const unsigned pauses_left = schedule->pauses_left;
+    if (pauses_left == 0) {
+        schedule->postponements++;
+    } else if (unused + CHANGE_BYTES_MIN <= schedule->progress_bytes) {
+        schedule->progress_bytes = unused;
+        schedule->pauses_left = PAUSES_WITHOUT_PROGRESS_MAX;
+    } else {
+        schedule->pauses_left = pauses_left - 1;
+        schedule->pauses++;
+    }
     schedule->writes = bzd_store_count_writes(store);
 }

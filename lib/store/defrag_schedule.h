@@ -3,8 +3,9 @@
  * @brief Decides when maintenance begins to defragment memory.
  *
  * Defragmentation scans the keys, and writers soon reuse most of the memory that they have freed. So while
- * there are writes, a small amount of unused memory is left alone for about ten seconds. A memory limit does
- * not depend on this schedule; see reclaim.h.
+ * there are writes, a small amount of unused memory is left alone for about ten seconds. Once begun,
+ * defragmentation continues as long as it makes progress. A memory limit does not depend on this schedule;
+ * see reclaim.h.
  */
 #ifndef BZD_DEFRAG_SCHEDULE_H
 #define BZD_DEFRAG_SCHEDULE_H
@@ -21,9 +22,11 @@ enum bzd_defrag_effort {
 struct bzd_defrag_schedule {
     _Atomic uint64_t writes;       /**< the store's count of writes when maintenance last paused */
     _Atomic uint64_t unused_bytes; /**< the least unused memory since the effort was last raised */
-    _Atomic uint64_t pauses;       /**< the pauses of maintenance since the effort was last raised */
-    _Atomic unsigned postponements;
-    _Atomic bool is_running; /**< Defragmentation has begun, and may go on until the next pause. */
+    _Atomic uint64_t pauses; /**< the pauses since the effort was last raised, except for postponements */
+    _Atomic unsigned postponements; /**< the pauses since defragmentation last ran */
+    _Atomic unsigned pauses_left;   /**< Defragmentation is not postponed for this many more pauses. */
+    _Atomic uint64_t
+        progress_bytes; /**< the unused memory when defragmentation began or last made progress */
 };
 
 /** Returns the effort for the next round of maintenance. */

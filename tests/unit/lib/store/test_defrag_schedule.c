@@ -46,7 +46,7 @@ static void set_key(size_t key, size_t size) {
 static void make_holes(size_t size, size_t nth) {
     for (size_t key = 0; key < DATA_BYTES / size; key++)
         set_key(key, size);
-    (void)maintain(2, false);
+    (void)maintain(30, false);
     for (size_t key = 0; key < DATA_BYTES / size; key += nth)
         if (blitzdb_del(db, &key, sizeof key) != BLITZDB_OK)
             cr_assert_fail("a deletion has failed");
@@ -76,6 +76,16 @@ Test(defrag_schedule, many_holes_do_not_wait) {
     cr_assert_gt(maintain(1, true), 0);
 }
 
+Test(defrag_schedule, writes_do_not_interrupt_the_work) {
+    blitzdb_stats_info during = BLITZDB_STATS_INFO_INIT, after = BLITZDB_STATS_INFO_INIT;
+    make_holes(SMALL, 3);
+    (void)maintain(90, true);
+    cr_assert_eq(blitzdb_stats(db, &during), BLITZDB_OK);
+    (void)maintain(200, false);
+    cr_assert_eq(blitzdb_stats(db, &after), BLITZDB_OK);
+    cr_assert_lt(during.arena_bytes, after.arena_bytes + DATA_BYTES / 32);
+}
+
 /* Few values of many sizes leave partly filled runs, which no move can improve. */
 Test(defrag_schedule, an_idle_database_is_hardly_sampled) {
     for (size_t key = 0; key < 5000; key++)
@@ -89,7 +99,7 @@ Test(defrag_schedule, whole_free_runs_need_no_pass) {
     enum { KEYS = DATA_BYTES / LARGE / 4 };
     for (size_t key = 0; key < KEYS; key++)
         set_key(key, LARGE);
-    (void)maintain(2, false);
+    (void)maintain(30, false);
     for (size_t key = KEYS / 2; key < KEYS; key++)
         cr_assert_eq(blitzdb_del(db, &key, sizeof key), BLITZDB_OK);
     (void)maintain(2, false);
