@@ -114,7 +114,7 @@ struct bzs_session {
     bool repeats_login : 1;   /**< the current login has already waited for new users (dispatch/login.h) */
     /** the command that is dispatched again has already waited for new users (users_wait.h) */
     bool has_awaited_users : 1;
-    bool has_awaited_rights : 1; /**< a denied command has already waited for new users */
+    bool has_awaited_rights : 1; /**< a command that would open a tunnel was denied (users_wait.h) */
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
     _Atomic uint8_t protocol;

@@ -1,5 +1,6 @@
 #include "session/users_wait.h"
 
+#include "acl/check.h"
 #include "session/shared/group_users.h"
 #include "session/suspend.h"
 #include "sharding/slot.h"
@@ -46,6 +47,10 @@ void bzs_users_wait_note_forwarded(const struct bzs_call *call) {
     const int64_t until_ms =
         call->session->worker->tick_ms + CHANGE_TIMEOUTS * call->server->config->group.election_ms;
     users->changing_until_ms = until_ms;
+    /* A client that may not change users must not be able to delay their logins. */
+    if (bzs_check_call(call->session->user, call->command, call->argv, call->argc).denied !=
+        BZS_DENIED_NOTHING)
+        return;
     if ((call->command->traits & BZS_CHANGES_SETTINGS) != 0) {
         *bucket_of(users, BZS_DEFAULT_USER) = until_ms;
     } else if (bzs_slice_is(call->argv[1], "load")) {

@@ -263,7 +263,7 @@ def a_new_password_works_at_once(options):
 
 
 def new_rights_work_at_once(options):
-    with new_group(options, "--group-forward", "yes") as group:
+    with new_group(options, "--group-forward", "yes", election_ms=2000) as group:
         await_same_users(group)
         follower, other = group.followers()
         admin = follower.client()
@@ -281,7 +281,7 @@ def new_rights_work_at_once(options):
 
 
 def a_login_sees_a_forwarded_change(options):
-    with new_group(options, "--group-forward", "yes") as group:
+    with new_group(options, "--group-forward", "yes", election_ms=2000) as group:
         await_same_users(group)
         follower = group.followers()[0]
         admin = follower.client()
