@@ -185,9 +185,8 @@ static void reply_replica(const struct bzs_sentinel_report *report, const struct
     char name[BZS_MEMBER_ADDRESS_SIZE];
     struct bzs_endpoint master = master_endpoint(report);
     struct instance replica = instance_of(report, peer);
-    bool is_connected = peer->silent_ms < report->call->server->config->group.election_ms;
     /* As in Redis, the link is down during a synchronization, so that clients do not read there. */
-    bool is_linked = report->master.is_up && is_connected && bzs_raft_peer_has_data(peer);
+    bool is_linked = report->master.is_up && replica.down_ms < 0 && bzs_raft_peer_has_data(peer);
     snprintf(name, sizeof(name), strchr(replica.endpoint.host, ':') != NULL ? "[%s]:%d" : "%s:%d",
              replica.endpoint.host, replica.endpoint.port);
     replica.name = name;

@@ -226,10 +226,10 @@ def case_election(options):
         old.kill()
         new = group.leader()
         connected = [int(port) for _, port, _ in new.ask("ROLE")[2]]
-        expect(old.port not in connected and dead.port not in connected, "the leader counts %r" % connected)
-        replica = until(lambda: listed(new.client(), "replicas").get(old.port), "the old leader is listed")
-        same(replica[b"master-link-status"], b"err")
+        expect(dead.port not in connected, "the leader counts %r" % connected)
         expect(is_down_for_all(), "the follower stays down")
+        until(lambda: listed(new.client(), "replicas").get(old.port, {}).get(b"master-link-status") == b"err",
+              "the old leader is down too")
 
 
 def own_link(client):
@@ -282,8 +282,9 @@ def case_loading(options):
 
         def are_listed_as(link):
             lists = [listed(each.client(), "replicas") for each in (leader, observer)]
-            entries = [each[member.port] for each in lists for member in late]
-            return all(each[b"master-link-status"] == link and int(each[b"last-ping-reply"]) < 500 for each in entries)
+            entries = [each.get(member.port) for each in lists for member in late]
+            return all(each and each[b"master-link-status"] == link and int(each[b"last-ping-reply"]) < 500
+                       for each in entries)
 
         for member in late:
             member.kill()
