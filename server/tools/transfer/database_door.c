@@ -248,6 +248,8 @@ static blitzdb_status add_batch(blitzdb_value *value, uint32_t type, const struc
     const blitzdb_element *elements = (const void *)batch->data;
     const size_t count = batch->size / sizeof *elements;
     blitzdb_outcome outcome;
+    if (count == 0) /* The rest of the entry is malformed. */
+        return BLITZDB_CORRUPT;
     blitzdb_status status =
         blitzdb_collection_add(blitzdb_value_handle(value), NULL, 0, type, count, elements, 0, &outcome);
     if (status != BLITZDB_OK || outcome.added == count)
