@@ -3,7 +3,7 @@
 #include "types/type_hash.h"
 #include "types/type_sorted_set.h"
 
-/* Above PUTS_MAX, it becomes likely that two names have the same hash, which would waste the attempt. */
+/* Two names with the same hash waste the attempt. With PUTS_MAX names, that happens in 0.2 % of the calls. */
 enum { PUTS_MAX = 4096, STACK_PUTS_MAX = 128, SLOTS_FOR_PUT = 4 };
 
 /** A blob that no page refers to. It holds the old or the new version of a field of a hash. */

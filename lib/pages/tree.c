@@ -96,7 +96,9 @@ static size_t spare_max_at(const struct bzd_tree *tree, const struct bzd_place *
     for (unsigned level = 0; level < place->depth; level++)
         if (place->slots[level] != (place->slots[0] == 0 ? 0 : place->nodes[level]->head.count - 1))
             return 0;
-    return UINT64_MAX / 2 >> __builtin_clzll(place->nodes[0]->bytes / SHARE | 1) & SPARE_MAX;
+    const uint64_t share = place->nodes[0]->bytes / SHARE;
+    const uint64_t power_of_two = UINT64_C(1) << (63 - __builtin_clzll(share | 1));
+    return (power_of_two - 1) & SPARE_MAX;
 }
 
 /** Writes an item at a place whose path is not shared. The place follows its page if that moves. */
