@@ -83,12 +83,13 @@ def many_small_streams(place):
     faults = []
     pending = [{"id": "%d-1" % i, "consumer": "c", "delivered_ms": 1, "deliveries": 1} for i in range(5)]
     group = [{"group": "g", "last_id": "4-1"}, {"consumer": "c", "seen_ms": 1}, *pending]
-    for count in (10000, 20000):
+    for count in (1500, 3000):
         streams = ({"key": str(i), "stream": stream_of(["x" * 12] * 5) + group} for i in range(count))
         import_entries(place, 0, streams, "--dir", count)
         place.run(0, "dump", "--dir", count, "-o", "all.dump")
         faults.append(usage_of(place, "export", "--dump", "all.dump", "-o", "all.jsonl")["page_faults"])
-    expect(faults[1] - faults[0] < 5000, "page faults: %r" % faults)
+    # Without the reuse, a stream costs over 20 faults. AddressSanitizer alone causes about 0.7.
+    expect(faults[1] - faults[0] < 2 * 1500, "page faults: %r" % faults)
 
 
 def calls_of(client, command):
