@@ -79,7 +79,13 @@ Test(defrag_schedule, many_holes_do_not_wait) {
 Test(defrag_schedule, writes_do_not_interrupt_the_work) {
     blitzdb_stats_info during = BLITZDB_STATS_INFO_INIT, after = BLITZDB_STATS_INFO_INIT;
     make_holes(SMALL, 3);
-    (void)maintain(90, true);
+    for (unsigned pauses = 0; pauses < 8; pauses++) { /* Sampling all shards takes this long. */
+        (void)maintain(1, true);
+        cr_assert_eq(set_text(db, "busy", "value"), BLITZDB_OK);
+        cr_assert_eq(bzd_defrag_schedule_effort(&db->core->defrag_schedule, &db->core->store),
+                     BZD_DEFRAG_FULL);
+    }
+    (void)maintain(82, true);
     cr_assert_eq(blitzdb_stats(db, &during), BLITZDB_OK);
     (void)maintain(200, false);
     cr_assert_eq(blitzdb_stats(db, &after), BLITZDB_OK);
