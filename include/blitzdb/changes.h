@@ -96,7 +96,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_read(blitzdb *db, u
  *
  * @param[in] db a handle of a replica, or of a consensus follower (consensus.h).
  * @param[in] bytes,size the bytes, which may be split anywhere. An incomplete part is kept for the next call.
- * Pass NULL and 0 to discard that part after a connection has broken.
+ * Pass NULL and 0 to discard that part after a connection has broken. This also frees the buffer of up to
+ * 64 MiB that is kept while large changes are frequent.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_CONDITION_FAILED the stream has a gap, belongs to another database or history, or contains
  * a second snapshot.

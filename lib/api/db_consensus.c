@@ -9,16 +9,11 @@ static blitzdb_status enter_consensus(const blitzdb *db) {
 
 /**
  * Begins an exclusive call. After BLITZDB_OK, no other thread can apply frames, propose or change the role
- * until the caller calls leave().
+ * until the caller calls bzd_replica_leave().
  */
 static __attribute__((noinline)) blitzdb_status enter_alone(const blitzdb *db) {
     blitzdb_status status = enter_consensus(db);
     return status == BLITZDB_OK && atomic_exchange(&db->core->replica.is_busy, true) ? BLITZDB_BUSY : status;
-}
-
-static blitzdb_status leave(struct bzd_core *core, blitzdb_status status) {
-    atomic_store_explicit(&core->replica.is_busy, false, memory_order_release);
-    return status;
 }
 
 static void change_role(struct bzd_core *core, bool follows) {
@@ -50,7 +45,7 @@ static __attribute__((cold)) blitzdb_status take_role(const blitzdb *db, bool fo
         status = BLITZDB_CONDITION_FAILED;
     else if (db->core->is_replica != follows)
         change_role(db->core, follows);
-    return leave(db->core, status);
+    return bzd_replica_leave(db->core, status);
 }
 
 blitzdb_status blitzdb_consensus_lead(blitzdb *db) {
@@ -67,10 +62,10 @@ blitzdb_status blitzdb_consensus_clear(blitzdb *db) {
         return status;
     struct bzd_core *core = db->core;
     if (!core->is_replica)
-        return leave(core, BLITZDB_CONDITION_FAILED);
+        return bzd_replica_leave(core, BLITZDB_CONDITION_FAILED);
     bzd_replica_clear(core);
     bzd_buffer_deinit(&core->replica.arrived);
-    return leave(core, BLITZDB_OK);
+    return bzd_replica_leave(core, BLITZDB_OK);
 }
 
 blitzdb_status blitzdb_consensus_propose(blitzdb *db, void *buffer, size_t size, size_t *size_out,
@@ -84,7 +79,7 @@ blitzdb_status blitzdb_consensus_propose(blitzdb *db, void *buffer, size_t size,
         status = bzd_consensus_log_take(&db->core->log, proposal);
     *size_out = bzd_proposal_read(proposal, buffer, size);
     *position_out = *size_out > 0 && proposal->wal_group.size == 0 ? proposal->end : 0;
-    return leave(db->core, status);
+    return bzd_replica_leave(db->core, status);
 }
 
 blitzdb_status blitzdb_consensus_commit(blitzdb *db, uint64_t position) {

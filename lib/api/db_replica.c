@@ -3,7 +3,6 @@
 #include "write/section.h"
 
 enum {
-    FRAME_KEPT_BYTES = 2 << 20,
     /*
      * A replica removes expired keys this long after their deadline by the primary's clock, because a record
      * that uses such a key may still arrive. A write reads the clock before it is logged, a section may read
@@ -161,14 +160,14 @@ static blitzdb_status take_bytes(struct bzd_core *core, struct bzd_slice bytes) 
         if (status == BLITZDB_BUSY)
             arrived->size = before;
         else
-            bzd_buffer_clear(arrived, FRAME_KEPT_BYTES);
+            bzd_frame_buffer_clear(arrived, &core->replica.large_frames);
     }
     return status;
 }
 
 /**
- * Begins a call on a replica. After BLITZDB_OK, the caller has exclusive use of the replica until it clears
- * `is_busy`.
+ * Begins a call on a replica. After BLITZDB_OK, the caller has exclusive use of the replica until it calls
+ * bzd_replica_leave().
  */
 static blitzdb_status enter_replica(const blitzdb *db) {
     blitzdb_status status = bzd_enter_outside(db);
@@ -206,11 +205,12 @@ blitzdb_status blitzdb_changes_apply(blitzdb *db, const void *bytes, size_t size
     if (status != BLITZDB_OK)
         return status;
     status = take_bytes(db->core, bzd_slice_of(bytes, size));
-    if ((status != BLITZDB_OK && status != BLITZDB_BUSY) || bytes == NULL)
+    if ((status != BLITZDB_OK && status != BLITZDB_BUSY) || bytes == NULL) {
         bzd_buffer_clear(&db->core->replica.arrived, 0);
+        db->core->replica.large_frames = 0;
+    }
     warn_of_hidden_keys(db->core);
-    db->core->replica.is_busy = false;
-    return status;
+    return bzd_replica_leave(db->core, status);
 }
 
 uint64_t blitzdb_changes_position(blitzdb *db) {
@@ -235,6 +235,5 @@ blitzdb_status blitzdb_replica_promote(blitzdb *db) {
         bzd_core_set_replica(core, false);
         bzd_store_write_release_all(&core->store);
     }
-    core->replica.is_busy = false;
-    return status;
+    return bzd_replica_leave(core, status);
 }

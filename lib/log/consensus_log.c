@@ -98,14 +98,30 @@ static bool acquire_briefly(struct bzd_log *log) {
     return true;
 }
 
+/** Frees the large buffers of a log that has nothing to propose. It first releases the log's mutex. */
+static void trim_and_unlock(struct bzd_log *log, struct bzd_proposal *proposal) {
+    struct bzd_buffer unused = {.env = log->env};
+    if (log->promised == 0 && log->collecting.capacity > BZD_LOG_KEPT_BYTES)
+        exchange(&log->collecting, &unused);
+    bzd_log_unlock(log);
+    bzd_buffer_deinit(&unused);
+    bzd_buffer_clear(&proposal->wal_group, BZD_LOG_KEPT_BYTES);
+    proposal->large_frames = 0;
+}
+
 blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *proposal) {
     blitzdb_status status = BLITZDB_OK;
     if (!acquire_briefly(log))
         return BLITZDB_OK;
-    if (log->group.size > 0)
+    if (log->group.size > 0) {
         exchange(&log->group, &proposal->wal_group);
-    else
+        bzd_buffer_deinit(&log->group); /* Only the next snapshot needs this buffer again. */
+    } else if (log->collecting.size > 0) {
         status = cut(log, &proposal->wal_group);
+    } else {
+        trim_and_unlock(log, proposal);
+        return BLITZDB_OK;
+    }
     bzd_mutex_acquire(&log->commit_mutex);
     if (proposal->wal_group.size > 0)
         log->taken = proposal->end = bzd_log_position(log) - log->collecting.size;
@@ -130,7 +146,7 @@ size_t bzd_proposal_read(struct bzd_proposal *proposal, uint8_t *to, size_t size
         done += count;
         proposal->given += count;
         if (proposal->given == end)
-            bzd_buffer_clear(&proposal->wal_group, BZD_LOG_KEPT_BYTES);
+            bzd_frame_buffer_clear(&proposal->wal_group, &proposal->large_frames);
     }
     return done;
 }

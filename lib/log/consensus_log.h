@@ -22,6 +22,7 @@ struct bzd_proposal {
     struct bzd_buffer wal_group; /**< empty if there is no frame */
     size_t given;                /**< the bytes of the frame that were read so far */
     uint64_t end;
+    uint16_t large_frames; /**< see bzd_frame_buffer_clear() */
     uint8_t header[BZD_FRAME_HEADER_SIZE];
 };
 
@@ -46,8 +47,8 @@ blitzdb_status bzd_consensus_log_refresh(struct bzd_log *log);
 
 /**
  * Moves the next WAL group, if there is one, into `proposal`. The caller must have read all of the proposal's
- * previous frame. It moves nothing while a large record is being appended. Returns NO_MEMORY if an allocation
- * fails.
+ * previous frame. It moves nothing while a large record is being appended. If there is no group, it frees
+ * large buffers. Returns NO_MEMORY if an allocation fails.
  */
 blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *proposal);
 /**

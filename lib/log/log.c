@@ -556,5 +556,5 @@ uint64_t bzd_log_buffer_bytes(struct bzd_log *log) {
     if (log->writing && bytes < log->kept_bytes)
         bytes = log->kept_bytes;
     bzd_log_unlock(log);
-    return bytes;
+    return bytes + log->frame_buffer_bytes;
 }

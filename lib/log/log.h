@@ -81,9 +81,10 @@ struct bzd_log {
     _Atomic uint32_t commit_waiters; /**< the threads in bzd_consensus_log_await() */
     _Atomic int status; /**< OK, NO_SPACE or NO_MEMORY (will be tried again) or LOG_FAILED (final) */
     _Atomic int told; /**< the failure that the caller's logger knows of; OK again after a write that works */
-    _Atomic uint32_t format;     /**< see bzd_log_need_format() */
-    _Atomic uint64_t kept_bytes; /**< the capacity that the two buffers keep between writes */
-    _Atomic size_t keep_max;     /**< A buffer with a larger capacity is freed when it is emptied. */
+    _Atomic uint32_t format;           /**< see bzd_log_need_format() */
+    _Atomic uint64_t kept_bytes;       /**< the capacity that the two buffers keep between writes */
+    _Atomic size_t keep_max;           /**< A buffer with a larger capacity is freed when it is emptied. */
+    _Atomic size_t frame_buffer_bytes; /**< the capacity for the frame that is being proposed or received */
     _Atomic uint64_t syncs;
     _Atomic uint64_t last_sync_ns; /**< monotonic time of the last sync */
     /** Frees disk space for a WAL group, or returns false. It may be NULL, and is constant after open. */

@@ -504,3 +504,44 @@ Test(db_consensus, starts_from_a_directory) {
     start_from_a_directory(0, write_with_plain_index, 4);
     start_from_a_directory(0, write_with_filtered_index, 7);
 }
+
+/** Replicates one frame of `count` values of 100 KB. No call of the leader finds it without changes. */
+static void replicate_values(uint8_t count) {
+    static uint8_t value[100000], chunk[1 << 20];
+    for (uint8_t key = 0; key < count; key++)
+        OK(blitzdb_set(leader->db, &key, 1, value, sizeof value));
+    for (uint64_t position = 0; position == 0;) {
+        size_t size;
+        OK(blitzdb_consensus_propose(leader->db, chunk, sizeof chunk, &size, &position));
+        OK(blitzdb_consensus_commit(leader->db, position));
+        OK(blitzdb_changes_apply(one->db, chunk, size));
+    }
+}
+
+static void expect_large_buffers(bool are_kept) {
+    for (struct member *member = leader; member <= one; member++) {
+        blitzdb_stats_info stats = {.struct_size = sizeof stats};
+        OK(blitzdb_stats(member->db, &stats));
+        cr_assert_eq(stats.log_buffer_bytes > 2 << 20, are_kept);
+    }
+}
+
+Test(db_consensus, keeps_large_buffers_only_while_large_frames_are_frequent) {
+    replicate_values(30);
+    expect_large_buffers(false);
+    replicate_values(1);
+    replicate_values(30);
+    replicate_values(1);
+    expect_large_buffers(true);
+    for (int i = 0; i < 16; i++)
+        replicate_values(1);
+    expect_large_buffers(false);
+
+    for (int i = 0; i < 3; i++)
+        replicate_values(30);
+    agree();
+    OK(blitzdb_changes_apply(one->db, NULL, 0));
+    expect_large_buffers(false);
+    replicate_values(30);
+    expect_large_buffers(false);
+}
