@@ -27,12 +27,11 @@ static void forge(struct machine *to, struct machine *from, const uint8_t *diffe
                                        .entry_term = view->term,
                                        .timestamp_ms = (uint64_t)machine_clock_ms(from),
                                        .address = from->setup.address};
-    char room[BZS_RAFT_HEADER_SIZE_MAX + UINT8_MAX] = {0};
-    const char *head = bzs_raft_message_encode_header(&message, room + BZS_RAFT_HEADER_SIZE_MAX);
-    uint8_t bytes[UINT8_MAX];
+    char bytes[BZS_RAFT_HEADER_SIZE_MAX + UINT8_MAX] = {0};
+    (void)bzs_raft_message_encode_header(&message, bytes);
     for (size_t i = 0; i < size; i++)
-        bytes[i] = (uint8_t)head[i] ^ difference[i];
-    network_send(from, to->setup.address, bytes, size);
+        bytes[i] = (char)(bytes[i] ^ difference[i]);
+    network_send(from, to->setup.address, (struct bzs_slice){bytes, size}, (struct bzs_slice){0});
 }
 
 static void use_leader(uint8_t how) {

@@ -42,17 +42,22 @@ static void post(unsigned sender, struct machine *to, const void *bytes, size_t 
         wake(&to->tick, packet->arrival);
 }
 
-void network_send(void *user, const char *address, const void *bytes, size_t size) {
+void network_send(void *user, const char *address, struct bzs_slice header, struct bzs_slice body) {
     struct machine *from = user, *to = machine_at(address);
     machine_preempt();
     if (to == NULL || from->process.ending != ENDING_NONE || world.now < from->faults.cut_until[to->number] ||
         happens(network.loses_one_in, &counts.lost_messages))
         return;
+    size_t size = header.size + body.size;
+    char *bytes = memcpy(resize(NULL, size + 1), header.data, header.size);
+    if (body.size > 0)
+        memcpy(bytes + header.size, body.data, body.size);
     counts.messages++;
     invariants_check_message(from, bytes, size);
     post(from->number, to, bytes, size, happens(network.delays_one_in, &counts.late_messages));
     if (happens(network.doubles_one_in, &counts.duplicated_messages))
         post(from->number, to, bytes, size, true);
+    free(bytes);
 }
 
 void network_deliver(struct machine *machine, int64_t until) {

@@ -20,7 +20,7 @@ struct packet {
 /** Chooses the latency and the fault rates of this run. They apply only while faults are injected. */
 void network_begin(void);
 /** The `send` callback of a member whose `user` is its machine. */
-void network_send(void *user, const char *address, const void *bytes, size_t size);
+void network_send(void *user, const char *address, struct bzs_slice header, struct bzs_slice body);
 /** Delivers the messages that arrive up to `until`. They are lost if the process is not running. */
 void network_deliver(struct machine *machine, int64_t until);
 

@@ -245,6 +245,7 @@ if(TARGET blitzdb_server_core)
                               -Wl,--wrap=clock_gettime,--wrap=bzs_cluster_sleep,--wrap=bzs_group_propose,--wrap=bzs_group_send_bus)
         blitzdb_add_unit_test(server/process/instance blitzdb_server_core blitzdb_group)
         blitzdb_add_unit_test(server/raft/batching blitzdb_group)
+        blitzdb_add_unit_test(server/raft/wire blitzdb_server_core -Wl,--wrap=bzs_aes_gcm_create)
         blitzdb_add_unit_test(server/raft/links blitzdb_group -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
         blitzdb_add_unit_test(server/raft/group_start blitzdb_group
                               -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=pthread_create)

@@ -82,8 +82,14 @@ static bool check_data(struct bzs_member *member, const char *doing, blitzdb_sta
     return check(member, doing, status);
 }
 
+static void postpone_trim(struct bzs_member *member) {
+    member->fsm.trim_ms = member->now_ms + member->setup.election_ms;
+}
+
 static void end_apply(struct bzs_member *member, const struct bzs_fsm_work *work) {
     member->fsm.applied += work->applied_count;
+    if (bzs_member_entry(member, member->fsm.applied).kind == BZS_ENTRY_PART)
+        postpone_trim(member);
     member->fsm.awaits_snapshot = work->status == BLITZDB_BUSY;
     if (bzs_member_check(member, "reading the Raft log", work->error) && work->status != BLITZDB_BUSY)
         (void)check_data(member, "applying changes", work->status);
@@ -93,6 +99,7 @@ static void end_load(struct bzs_member *member, const struct bzs_fsm_work *work)
     if (!bzs_member_check(member, "reading the Raft snapshot", work->error) ||
         !check_data(member, "loading the Raft snapshot", work->status))
         return;
+    postpone_trim(member);
     member->fsm.loaded += work->chunk.size;
     member->fsm.is_loading = member->fsm.loaded < member->snapshot.size;
 }
@@ -149,6 +156,11 @@ void bzs_fsm_collect(struct bzs_member *member) {
         break;
     case BZS_FSM_PROPOSE:
         member->fsm.has_proposal = !member->has_stepped_down;
+        if (work->chunk.size > 0)
+            postpone_trim(member);
+        break;
+    case BZS_FSM_TRIM:
+        (void)check(member, "freeing a buffer", work->status);
         break;
     }
 }
@@ -189,6 +201,18 @@ void bzs_fsm_lead(struct bzs_member *member) {
 void bzs_fsm_copy_proposal(struct bzs_member *member) {
     if (bzs_member_size_chunk(member, &member->fsm_work.chunk, UINT64_MAX))
         begin_work(member, BZS_FSM_PROPOSE);
+}
+
+void bzs_fsm_trim_if_due(struct bzs_member *member) {
+    struct bzs_fsm *fsm = &member->fsm;
+    if (fsm->trim_ms == 0 || member->now_ms < fsm->trim_ms ||
+        bzs_member_is_inside_frame(member, fsm->applied))
+        return;
+    fsm->trim_ms = 0;
+    if (bzs_member_leads(member))
+        bzs_fsm_copy_proposal(member);
+    else
+        begin_work(member, BZS_FSM_TRIM);
 }
 
 static bool is_writing_snapshot(const struct bzs_member *member) {
@@ -262,7 +286,10 @@ static int64_t advance_as_follower(struct bzs_member *member) {
     if (member->setup.raft_status->role == BZS_ROLE_NONE && fsm->current_ms != 0 &&
         fsm->applied >= fsm->own_last)
         begin_role_epoch(member, BZS_ROLE_FOLLOWER);
-    return fsm->applied < member->commit_index ? begin_apply(member) : INT64_MAX;
+    if (fsm->applied < member->commit_index)
+        return begin_apply(member);
+    bzs_fsm_trim_if_due(member);
+    return INT64_MAX;
 }
 
 int64_t bzs_fsm_advance(struct bzs_member *member) {

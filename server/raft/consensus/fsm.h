@@ -31,6 +31,11 @@ void bzs_fsm_reload(struct bzs_member *member);
  * Begins to copy the next chunk of the leader's changes. `fsm.has_proposal` is set when the copy is complete.
  */
 void bzs_fsm_copy_proposal(struct bzs_member *member);
+/**
+ * Starts freeing the database's frame buffers, if large frames have paused. The member must have nothing to
+ * propose or apply, and no ::BZS_WORK_DATA may be running.
+ */
+void bzs_fsm_trim_if_due(struct bzs_member *member);
 /** Handles the end of ::BZS_WORK_DATA. */
 void bzs_fsm_collect(struct bzs_member *member);
 /** Begins the next work that the database needs. Returns the latest time at which it must be called again. */

@@ -47,6 +47,9 @@ void bzs_fsm_work(struct bzs_member *member) {
     case BZS_FSM_LOAD:
         load_chunk(member, work);
         break;
+    case BZS_FSM_TRIM:
+        work->status = apply(db, NULL, 0, 0);
+        break;
     case BZS_FSM_CLEAR:
         work->status = blitzdb_consensus_clear(db);
         break;

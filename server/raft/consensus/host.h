@@ -7,6 +7,7 @@
 
 #include <blitzdb/blitzdb.h>
 
+#include "base/slice.h"
 #include "raft/consensus/raft_status.h"
 
 /** The size in bytes of the largest Raft message. */
@@ -41,8 +42,9 @@ enum bzs_work {
 struct bzs_member_host {
     /**
      * Sends a message without blocking. It may be lost, delayed, duplicated or reordered, but not changed.
+     * The receiver gets the header and the body as one block. Both are valid only during the call.
      */
-    void (*send)(void *user, const char *address, const void *bytes, size_t size);
+    void (*send)(void *user, const char *address, struct bzs_slice header, struct bzs_slice body);
     /**
      * Reports a change of the ::bzs_raft_status. If `is_progress_only` is false, then the role epoch, role,
      * leader, configuration or lease may have changed, and not only the commit progress.

@@ -115,13 +115,12 @@ struct bzs_member *bzs_member_open(const struct bzs_member_setup *setup, blitzdb
     assert(setup->contact_count <= BZS_MEMBERS_MAX);
     const blitzdb_env *env = setup->env;
     uint64_t segment_bytes = SEGMENT_BYTES_MIN + setup->log_bytes / SEGMENTS;
-    struct bzs_member *member =
-        env->alloc(env->user, sizeof(*member) + BZS_RAFT_HEADER_SIZE_MAX + BZS_ENTRY_SIZE_MAX);
+    struct bzs_member *member = env->alloc(env->user, sizeof(*member) + BZS_ENTRY_SIZE_MAX);
     if (member == NULL) {
         refuse(error, BLITZDB_NO_MEMORY, setup->dir);
         return NULL;
     }
-    *member = (struct bzs_member){.setup = *setup, .body = member->room + BZS_RAFT_HEADER_SIZE_MAX};
+    *member = (struct bzs_member){.setup = *setup};
     if (setup->chunk_bytes == 0)
         member->setup.chunk_bytes = BZS_ENTRY_SIZE_MAX;
     member->log = bzs_raft_log_open_with_history(

@@ -84,6 +84,13 @@ struct bzs_raft_entry bzs_member_entry(const struct bzs_member *member, uint64_t
                : (struct bzs_raft_entry){0};
 }
 
+bool bzs_member_is_inside_frame(const struct bzs_member *member, uint64_t index) {
+    while (index > member->snapshot.metadata.index &&
+           bzs_member_entry(member, index).kind == BZS_ENTRY_CONFIGURATION)
+        index--;
+    return bzs_member_entry(member, index).kind == BZS_ENTRY_PART;
+}
+
 uint64_t bzs_member_bytes_between(const struct bzs_member *member, uint64_t first, uint64_t last) {
     return bzs_member_entry(member, last).position - bzs_member_entry(member, first).position +
            (last - first) * ENTRY_BYTES;
@@ -127,10 +134,10 @@ int64_t bzs_member_echoed_ms(const struct bzs_member *member, const struct bzs_r
 void bzs_member_forward(struct bzs_member *member, const char *address,
                         const struct bzs_raft_message *message) {
     assert(message->body.size <= BZS_ENTRY_SIZE_MAX);
-    const char *header = bzs_raft_message_encode_header(message, member->body);
+    char header[BZS_RAFT_HEADER_SIZE_MAX];
     if (bzs_member_is_healthy(member))
-        member->setup.host->send(member->setup.user, address, header,
-                                 (size_t)(member->body - header) + message->body.size);
+        member->setup.host->send(member->setup.user, address, bzs_raft_message_encode_header(message, header),
+                                 message->body);
 }
 
 void bzs_member_send(struct bzs_member *member, const char *address, struct bzs_raft_message message) {

@@ -62,6 +62,9 @@ struct bzs_fsm {
     bool awaits_snapshot; /**< The next entry cannot be applied while a snapshot is being written. */
     /** Applying a few small entries is delayed until this time, so that they are batched. */
     int64_t next_apply_ms;
+    /** The database may have kept the buffers of large frames. It frees them at this time, unless that is 0.
+     */
+    int64_t trim_ms;
     uint64_t loaded; /**< The bytes of the snapshot that have been loaded. */
     uint64_t applied;
     /**
@@ -84,7 +87,8 @@ enum bzs_fsm_task {
     BZS_FSM_FOLLOW,
     BZS_FSM_ALLOW_PARTIAL_WRITES,
     BZS_FSM_FORBID_PARTIAL_WRITES,
-    BZS_FSM_PROPOSE, /**< Copies the next chunk of a large frame. */
+    BZS_FSM_PROPOSE, /**< Copies the next chunk of a large frame. Without changes, it frees the buffers. */
+    BZS_FSM_TRIM,    /**< Frees the buffer in which a follower collects large frames. */
 };
 
 /** The inputs and results of ::BZS_WORK_DATA. */
@@ -245,9 +249,7 @@ struct bzs_member {
     uint64_t own_configuration_index;
     /** The index in the configuration of the follower that ::BZS_WORK_READ served last. */
     unsigned read_turn;
-
-    char *body; /**< Points to ::BZS_ENTRY_SIZE_MAX bytes in `room`, after the space for a message header. */
-    char room[];
+    char proposal[]; /**< Room for a proposal of ::BZS_ENTRY_SIZE_MAX bytes. */
 };
 
 /** Returns the id of this member. */
@@ -335,6 +337,8 @@ bool bzs_member_check(struct bzs_member *member, const char *doing, int error);
  * index.
  */
 struct bzs_raft_entry bzs_member_entry(const struct bzs_member *member, uint64_t index);
+/** Returns true if the entries up to `index` end in the middle of a frame (batch of changes). */
+bool bzs_member_is_inside_frame(const struct bzs_member *member, uint64_t index);
 /** Returns approximately how many bytes the entries after `first` up to `last` take in the log. */
 uint64_t bzs_member_bytes_between(const struct bzs_member *member, uint64_t first, uint64_t last);
 
@@ -352,7 +356,7 @@ uint64_t bzs_member_match_index(const struct bzs_member *member, uint64_t id);
  * if the message echoes nothing, or a timestamp from before this member started.
  */
 int64_t bzs_member_echoed_ms(const struct bzs_member *member, const struct bzs_raft_message *message);
-/** Fills in the sender's fields and sends a message. Its body must be in `member->body`. */
+/** Fills in the sender's fields and sends a message. */
 void bzs_member_send(struct bzs_member *member, const char *address, struct bzs_raft_message message);
 /** Sends a message unchanged. An unhealthy member sends nothing. */
 void bzs_member_forward(struct bzs_member *member, const char *address,

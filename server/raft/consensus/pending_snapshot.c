@@ -125,18 +125,6 @@ static void finish(struct bzs_member *member) {
         (void)bzs_raft_step(member, &event, NULL);
 }
 
-/** Returns the last index up to `index` whose entry is not a configuration change. */
-static uint64_t skip_configurations(const struct bzs_member *member, uint64_t index) {
-    while (index > member->snapshot.metadata.index &&
-           bzs_member_entry(member, index).kind == BZS_ENTRY_CONFIGURATION)
-        index--;
-    return index;
-}
-
-static bool is_inside_frame(const struct bzs_member *member, uint64_t index) {
-    return bzs_member_entry(member, skip_configurations(member, index)).kind == BZS_ENTRY_PART;
-}
-
 /**
  * Begins to append the next applied entries to the snapshot file, up to the position `pending->end` at which
  * the writing of the data ended.
@@ -153,8 +141,8 @@ static void add_entries(struct bzs_member *member) {
         return;
     pending->index += pending->entries.count;
     for (uint64_t index = first; index <= pending->index; index++)
-        if (bzs_member_entry(member, index).kind == BZS_ENTRY_BARRIER && is_inside_frame(member, index - 1) &&
-            !bzs_pending_snapshot_check(member, ECANCELED))
+        if (bzs_member_entry(member, index).kind == BZS_ENTRY_BARRIER &&
+            bzs_member_is_inside_frame(member, index - 1) && !bzs_pending_snapshot_check(member, ECANCELED))
             return;
     bzs_pending_snapshot_begin_work(member, BZS_PENDING_COMPLETING);
 }
@@ -199,7 +187,7 @@ static void begin_if_due(struct bzs_member *member) {
     if (!is_due || member->now_ms < member->pending.install_until_ms ||
         member->now_ms < member->next_snapshot_ms || member->setup.raft_status->role == BZS_ROLE_NONE)
         return;
-    while (is_inside_frame(member, index))
+    while (bzs_member_is_inside_frame(member, index))
         index--;
     bool has_changed = bzs_member_entry(member, index).position > member->snapshot.metadata.position;
     if (!has_changed && !member->wants_snapshot)

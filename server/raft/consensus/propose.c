@@ -58,11 +58,13 @@ static bool propose_chunk(struct bzs_member *member) {
     uint64_t position = 0, unproposed = blitzdb_log_position(member->setup.db) - member->fsm.proposed;
     if (unproposed > member->setup.chunk_bytes)
         bzs_fsm_copy_proposal(member);
+    else if (unproposed == 0)
+        bzs_fsm_trim_if_due(member);
     if (unproposed == 0 || unproposed > member->setup.chunk_bytes)
         return false;
-    blitzdb_status status = blitzdb_consensus_propose(member->setup.db, member->body,
+    blitzdb_status status = blitzdb_consensus_propose(member->setup.db, member->proposal,
                                                       member->setup.chunk_bytes, &size, &position);
-    return submit(member, status, (struct bzs_slice){member->body, size}, position);
+    return submit(member, status, (struct bzs_slice){member->proposal, size}, position);
 }
 
 void bzs_propose(struct bzs_member *member) {

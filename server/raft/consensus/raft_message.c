@@ -48,14 +48,13 @@ static void copy_number(char *to, const char *from) {
     memcpy(to, &number, sizeof(number));
 }
 
-char *bzs_raft_message_encode_header(const struct bzs_raft_message *message, char *body) {
+struct bzs_slice bzs_raft_message_encode_header(const struct bzs_raft_message *message, char *header) {
     size_t address_size = strlen(message->address) + 1;
-    char *header = body - address_size - ADDRESS_AT;
     memcpy(header, (uint8_t[]){VERSION, message->kind, message->flags, message->entry_kind}, NUMBERS_AT);
     for (size_t i = 0; i < NUMBERS; i++)
         copy_number(header + NUMBERS_AT + 8 * i, (const char *)message + numbers[i]);
     memcpy(header + ADDRESS_AT, message->address, address_size);
-    return header;
+    return (struct bzs_slice){header, ADDRESS_AT + address_size};
 }
 
 /** Skips `at` bytes and the address after them. Returns false if there is no valid address. */

@@ -92,11 +92,8 @@ struct bzs_raft_message {
     struct bzs_slice body;
 };
 
-/**
- * Writes the header directly before `body`, where the caller has left room for it. Returns the start of the
- * header.
- */
-char *bzs_raft_message_encode_header(const struct bzs_raft_message *message, char *body);
+/** Writes the header into a buffer of ::BZS_RAFT_HEADER_SIZE_MAX bytes, and returns the written part. */
+struct bzs_slice bzs_raft_message_encode_header(const struct bzs_raft_message *message, char *header);
 
 /** Decodes a message, which then points into `bytes`. Returns false if the message is malformed. */
 bool bzs_raft_message_decode(struct bzs_slice bytes, struct bzs_raft_message *message_out);

@@ -37,7 +37,6 @@ static struct bzs_raft_message make_append_entries_result(const struct bzs_membe
 /** Builds InstallSnapshot, which carries only the snapshot's metadata; see snapshot_fetch.h. */
 static struct bzs_raft_message make_install_snapshot(struct bzs_member *member) {
     const struct bzs_raft_snapshot_metadata *metadata = &member->snapshot.metadata;
-    memcpy(member->body, metadata->members, metadata->configuration_size);
     return (struct bzs_raft_message){.kind = BZS_RAFT_INSTALL_SNAPSHOT,
                                      .index = metadata->index,
                                      .index_term = metadata->term,
@@ -45,7 +44,7 @@ static struct bzs_raft_message make_install_snapshot(struct bzs_member *member) 
                                      .position = metadata->position,
                                      .size = member->snapshot.size,
                                      .checksum = member->snapshot.checksum,
-                                     .body.size = metadata->configuration_size};
+                                     .body = {(const char *)metadata->members, metadata->configuration_size}};
 }
 
 /**

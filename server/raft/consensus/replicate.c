@@ -110,8 +110,7 @@ static bool send_entries(struct bzs_member *member, struct bzs_peer_state *follo
         message.entry_kind = (uint8_t)entry.kind;
         message.entry_term = entry.term;
         message.position = entry.position;
-        message.body.size = entry.size;
-        memcpy(member->body, bytes, entry.size);
+        message.body = (struct bzs_slice){bytes, entry.size};
         bzs_member_send(member, address, message);
     }
     return count > 0;
@@ -175,14 +174,13 @@ static void send_chunk(struct bzs_member *member) {
         bzs_configuration_find(bzs_member_configuration(member), work->chunk_to);
     if (server == NULL || !bzs_member_is_elected(member))
         return;
-    memcpy(member->body, work->chunk.memory, work->chunk.size);
     bzs_member_send(member, server->address,
                     (struct bzs_raft_message){.kind = BZS_RAFT_SNAPSHOT_CHUNK,
                                               .to = server->id,
                                               .index = member->snapshot.metadata.index,
                                               .position = work->end,
                                               .offset = work->offset,
-                                              .body.size = work->chunk.size});
+                                              .body = {(const char *)work->chunk.memory, work->chunk.size}});
 }
 
 /* ---- Reading ---- */

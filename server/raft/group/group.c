@@ -100,11 +100,11 @@ static void signal_flag(struct bzs_group_thread *group, bool *flag) {
 
 /* ---- The member's host. During `group-recover` it has no links, jobs or `notify` callback. ---- */
 
-static void send_raft_message(void *user, const char *address, const void *bytes, size_t size) {
+static void send_raft_message(void *user, const char *address, struct bzs_slice header,
+                              struct bzs_slice body) {
     const struct bzs_group_thread *group = user;
     if (group->links != NULL)
-        bzs_links_send(group->links,
-                       bzs_send_item_create(address, BZS_SEND_RAFT, (struct bzs_slice){bytes, size}));
+        bzs_links_send(group->links, bzs_send_item_borrow(address, BZS_SEND_RAFT, header, body));
 }
 
 static void notify(void *user, bool is_progress_only) {

@@ -243,6 +243,8 @@ void bzs_links_send(struct bzs_links *links, struct bzs_send_item *item) {
         send_queued(links, link);
     else
         links->has_new_bus_messages = true;
+    if (link->queue.first != NULL)
+        bzs_send_item_copy_rest(link->queue.last);
 }
 
 /* ---- Incoming connections ---- */

@@ -23,7 +23,7 @@ void bzs_links_close(struct bzs_links *links);
 
 /**
  * Takes ownership of an item, which may be NULL. A Raft message is sent at once if possible. Bus messages are
- * sent together by the next bzs_links_wait().
+ * sent together by the next bzs_links_wait(). Bytes that the item borrows are needed only during the call.
  */
 void bzs_links_send(struct bzs_links *links, struct bzs_send_item *item);
 

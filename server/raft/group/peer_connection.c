@@ -4,7 +4,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ROOM_SIZE = 2 * BZS_STREAM_ROOM_MIN, ROUNDS_MAX = 20 };
+enum {
+    FRAME_SIZE_MAX = BZS_FRAME_HEADER_SIZE + BZS_FRAME_CONTENT_MAX + BZS_FRAME_TAG_SIZE,
+    BUFFER_SIZE = 3 * FRAME_SIZE_MAX, /* The bytes that one system call transfers. */
+    ROUNDS_MAX = 12,
+};
+
+_Static_assert(BUFFER_SIZE - FRAME_SIZE_MAX >= 2 * BZS_STREAM_ROOM_MIN, "input fits after a partial frame");
 
 static const char no_memory[] = "out of memory";
 static const char other_secret[] = "its 'group-secret' is different";
@@ -28,7 +34,7 @@ void bzs_peer_connection_end(struct bzs_peer_connection *connection) {
     connection->stream.transport->close(&connection->stream);
     connection->stream = (struct bzs_stream){.transport = &bzs_transport_plain, .fd = -1};
     connection->has_hello = connection->is_open = false;
-    explicit_bzero(&connection->wire, sizeof(connection->wire));
+    bzs_wire_deinit(&connection->wire);
     bzs_input_deinit(&connection->input);
     bzs_input_deinit(&connection->output);
     bzs_input_deinit(&connection->message);
@@ -76,61 +82,77 @@ static const char *receive_proof(struct bzs_peer_connection *connection, const c
     return connection->is_open ? NULL : other_secret;
 }
 
-static const char *receive_frame(struct bzs_peer_connection *connection, char *bytes, size_t size,
+/**
+ * Passes a complete message on. A large Raft message leaves its buffer to the next one. A heartbeat soon
+ * follows the last of them, and frees the buffer.
+ */
+static void deliver(struct bzs_peer_connection *connection, uint8_t kind) {
+    const struct bzs_peer_context *context = connection->context;
+    struct bzs_input *message = &connection->message;
+    bool is_large = message->end > BZS_FRAME_CONTENT_MAX;
+    if (is_large && kind != BZS_SEND_RAFT && context->receive_large != NULL)
+        context->receive_large(context->user, connection->address, kind, message);
+    else
+        context->receive(context->user, connection->address, kind,
+                         (struct bzs_slice){message->data, message->end});
+    if (is_large && kind == BZS_SEND_RAFT)
+        message->end = 0;
+    else
+        bzs_input_deinit(message);
+}
+
+static const char *receive_frame(struct bzs_peer_connection *connection, const char *bytes, size_t size,
                                  size_t *used_out) {
     struct bzs_wire_frame frame;
     struct bzs_input *message = &connection->message;
     bool is_expected = !connection->wire.is_caller || connection->carries_tunnels;
-    int used = is_expected ? bzs_wire_decode(&connection->wire, bytes, size, &frame) : -1;
+    int used = is_expected
+                   ? bzs_wire_decode(&connection->wire, (struct bzs_slice){bytes, size}, message, &frame)
+                   : -EBADMSG;
     if (used <= 0)
-        return used < 0 ? "a message is damaged" : NULL;
+        return used == 0 ? NULL : used == -ENOMEM ? no_memory : "a message is damaged";
     *used_out = (size_t)used;
-    if (frame.kind == BZS_SEND_TUNNEL && connection->wire.frames_received == 1 &&
+    if (frame.kind == BZS_SEND_TUNNEL && connection->wire.received.frames == 1 &&
         !connection->carries_tunnels) {
         connection->carries_tunnels = true;
+        bzs_input_deinit(message);
         return size == (size_t)used ? NULL : "it did not wait for its tunnel link to be accepted";
     }
-    if ((connection->carries_tunnels && frame.has_more) ||
-        bzs_input_size(message) + frame.content.size > bzs_send_item_size_max(frame.kind))
+    if ((connection->carries_tunnels && frame.has_more) || message->end > bzs_send_item_size_max(frame.kind))
         return "a message is too large";
-    if (frame.has_more || bzs_input_size(message) > 0) {
-        const char *why = put(message, frame.content.data, frame.content.size);
-        if (why != NULL || frame.has_more)
-            return why;
-        frame.content = (struct bzs_slice){message->data, bzs_input_size(message)};
-    }
-    const struct bzs_peer_context *context = connection->context;
-    if (bzs_input_size(message) > 0 && frame.kind != BZS_SEND_RAFT && context->receive_large != NULL)
-        context->receive_large(context->user, connection->address, frame.kind, message);
-    else
-        context->receive(context->user, connection->address, frame.kind, frame.content);
-    bzs_input_deinit(message);
+    if (!frame.has_more)
+        deliver(connection, frame.kind);
     return NULL;
 }
 
-static const char *receive_input(struct bzs_peer_connection *connection, const char *arrived,
-                                 size_t arrived_size) {
-    const char *why = put(&connection->input, arrived, arrived_size);
-    for (size_t used = 1; why == NULL && used > 0 && bzs_input_size(&connection->input) > 0;) {
-        char *bytes = connection->input.data + connection->input.begin;
-        size_t size = bzs_input_size(&connection->input);
+/** Handles the input after `arrived_size` more bytes have been received into it. The buffer keeps its size.
+ */
+static const char *receive_input(struct bzs_peer_connection *connection, size_t arrived_size) {
+    struct bzs_input *input = &connection->input;
+    const char *why = NULL;
+    bzs_input_received(input, arrived_size);
+    for (size_t used = 1; why == NULL && used > 0 && bzs_input_size(input) > 0; input->begin += used) {
+        const char *bytes = input->data + input->begin;
+        size_t size = bzs_input_size(input);
         used = 0;
         why = connection->is_open     ? receive_frame(connection, bytes, size, &used)
               : connection->has_hello ? receive_proof(connection, bytes, size, &used)
                                       : receive_hello(connection, bytes, size, &used);
-        bzs_input_consume(&connection->input, used);
     }
     return why;
 }
 
-const char *bzs_peer_connection_receive(struct bzs_peer_connection *connection) {
-    char room[ROOM_SIZE];
-    ssize_t size = ROOM_SIZE;
-    for (int round = 0; round < ROUNDS_MAX && size > ROOM_SIZE / 2; round++) {
-        size = connection->stream.transport->receive(&connection->stream, room, sizeof(room));
+static const char *receive_rounds(struct bzs_peer_connection *connection) {
+    struct bzs_input *input = &connection->input;
+    ssize_t size = BUFFER_SIZE;
+    for (int round = 0; round < ROUNDS_MAX && size > (ssize_t)BZS_STREAM_ROOM_MIN; round++) {
+        size_t room = BUFFER_SIZE - bzs_input_size(input);
+        if (!bzs_input_reserve(input, room))
+            return no_memory;
+        size = connection->stream.transport->receive(&connection->stream, input->data + input->end, room);
         if (size < 0 && errno != EAGAIN)
             return strerror(errno);
-        const char *why = size > 0 ? receive_input(connection, room, (size_t)size) : NULL;
+        const char *why = size > 0 ? receive_input(connection, (size_t)size) : NULL;
         if (why != NULL)
             return why;
         connection->stream.has_ended |= size == 0;
@@ -142,17 +164,22 @@ const char *bzs_peer_connection_receive(struct bzs_peer_connection *connection) 
     return NULL;
 }
 
+const char *bzs_peer_connection_receive(struct bzs_peer_connection *connection) {
+    const char *why = receive_rounds(connection);
+    bzs_input_consume(&connection->input, 0); /* This releases the memory that is no longer needed. */
+    return why;
+}
+
 /* ---- Sending ---- */
 
 static bool fill_output(struct bzs_peer_connection *connection, struct bzs_send_queue *queue) {
-    while (connection->is_open && queue->first != NULL && bzs_input_size(&connection->output) < ROOM_SIZE) {
-        struct bzs_send_item *item = queue->first;
-        size_t rest = item->size - item->sent;
-        size_t size = rest < BZS_FRAME_CONTENT_MAX ? rest : BZS_FRAME_CONTENT_MAX;
-        const struct bzs_wire_frame frame = {item->kind, size < rest, {item->bytes + item->sent, size}};
-        if (!bzs_wire_encode(&connection->wire, &frame, &connection->output))
+    struct bzs_input *output = &connection->output;
+    while (connection->is_open && queue->first != NULL &&
+           bzs_input_size(output) + FRAME_SIZE_MAX <= BUFFER_SIZE) {
+        const struct bzs_wire_frame frame = bzs_send_item_take_frame(queue->first);
+        if ((frame.has_more && !bzs_input_reserve(output, BUFFER_SIZE - bzs_input_size(output))) ||
+            !bzs_wire_encode(&connection->wire, &frame, output))
             return false;
-        item->sent += size;
         if (!frame.has_more)
             free(bzs_send_queue_pop(queue));
     }

@@ -13,17 +13,52 @@ size_t bzs_send_item_size_max(uint8_t kind) {
     return kind == BZS_SEND_RAFT ? (size_t)BZS_RAFT_MESSAGE_SIZE_MAX : (size_t)BUS_SIZE_MAX;
 }
 
-struct bzs_send_item *bzs_send_item_create(const char *address, uint8_t kind, struct bzs_slice message) {
-    if (message.size > bzs_send_item_size_max(kind))
+struct bzs_send_item *bzs_send_item_borrow(const char *address, uint8_t kind, struct bzs_slice header,
+                                           struct bzs_slice body) {
+    assert(header.size <= BZS_FRAME_CONTENT_MAX);
+    size_t size = header.size + body.size;
+    if (size > bzs_send_item_size_max(kind))
         return NULL;
-    struct bzs_send_item *item = malloc(sizeof(*item) + message.size + strlen(address) + 1);
+    struct bzs_send_item *item = malloc(sizeof(*item) + size + strlen(address) + 1);
     if (item == NULL)
         return NULL;
-    *item = (struct bzs_send_item){.size = message.size, .kind = kind};
-    if (message.size > 0)
-        memcpy(item->bytes, message.data, message.size);
-    item->address = memcpy(item->bytes + message.size, address, strlen(address) + 1);
+    *item = (struct bzs_send_item){.size = size, .kind = kind};
+    if (size > BZS_FRAME_CONTENT_MAX) {
+        body.size = BZS_FRAME_CONTENT_MAX - header.size;
+        item->borrowed = body.data + body.size;
+    }
+    memcpy(item->bytes, header.data, header.size);
+    if (body.size > 0)
+        memcpy(item->bytes + header.size, body.data, body.size);
+    item->address = memcpy(item->bytes + size, address, strlen(address) + 1);
     return item;
+}
+
+struct bzs_send_item *bzs_send_item_create(const char *address, uint8_t kind, struct bzs_slice message) {
+    struct bzs_send_item *item = bzs_send_item_borrow(address, kind, (struct bzs_slice){"", 0}, message);
+    if (item != NULL)
+        bzs_send_item_copy_rest(item);
+    return item;
+}
+
+/** Returns the address of the frame that begins at an offset in the message. */
+static const char *frame_at(const struct bzs_send_item *item, size_t offset) {
+    return item->borrowed != NULL && offset > 0 ? item->borrowed + (offset - BZS_FRAME_CONTENT_MAX)
+                                                : item->bytes + offset;
+}
+
+void bzs_send_item_copy_rest(struct bzs_send_item *item) {
+    size_t offset = item->sent > 0 ? item->sent : BZS_FRAME_CONTENT_MAX;
+    if (item->borrowed != NULL)
+        memcpy(item->bytes + offset, frame_at(item, offset), item->size - offset);
+    item->borrowed = NULL;
+}
+
+struct bzs_wire_frame bzs_send_item_take_frame(struct bzs_send_item *item) {
+    size_t rest = item->size - item->sent, size = rest < BZS_FRAME_CONTENT_MAX ? rest : BZS_FRAME_CONTENT_MAX;
+    const struct bzs_wire_frame frame = {item->kind, size < rest, {frame_at(item, item->sent), size}};
+    item->sent += size;
+    return frame;
 }
 
 /**

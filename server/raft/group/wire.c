@@ -1,25 +1,35 @@
 #include "raft/group/wire.h"
 
 #include <assert.h>
+#include <errno.h>
 #include <sodium.h>
 #include <string.h>
 
 #include "base/byte_order.h"
+#include "transport/tls/aes_gcm.h"
 
-enum { OLDEST_VERSION = 1, TUNNEL_VERSION = 2, VERSION = 2 };
-enum { HEAD_SIZE = 4, HAS_MORE = 0x80 };
+enum { OLDEST_VERSION = 1, TUNNEL_VERSION = 2, FEATURES_VERSION = 3, VERSION = 3 };
+enum { HAS_MORE = 0x80 };
 enum purpose { CALLER_PROOF = 1, CALLEE_PROOF, FRAME_KEY };
 
 static const struct bzs_hello hello_template = {
     .magic = "BlitzDB", .oldest = OLDEST_VERSION, .newest = VERSION};
 
 _Static_assert(sizeof(hello_template) == 315, "a hello never changes");
+_Static_assert((int)BZS_FRAME_KEY_SIZE == (int)BZS_PROOF_SIZE, "one function derives both");
 
 void bzs_wire_init(struct bzs_wire *wire, const struct bzs_group_settings *settings, bool is_caller) {
     *wire = (struct bzs_wire){.is_caller = is_caller, .hello = hello_template};
     wire->hello.has_secret = settings->secret != NULL;
+    wire->hello.features = wire->hello.has_secret && bzs_aes_gcm_is_available() ? BZS_HELLO_AES : 0;
     randombytes_buf(wire->hello.challenge, sizeof(wire->hello.challenge));
     snprintf(wire->hello.address, sizeof(wire->hello.address), "%s", settings->address);
+}
+
+void bzs_wire_deinit(struct bzs_wire *wire) {
+    bzs_frame_cipher_deinit(&wire->sent);
+    bzs_frame_cipher_deinit(&wire->received);
+    sodium_memzero(wire, sizeof(*wire));
 }
 
 bool bzs_wire_may_be_hello(struct bzs_slice bytes) {
@@ -36,6 +46,13 @@ static void derive(const struct bzs_hello hellos[2], const char *secret, enum pu
     sodium_memzero(key, sizeof(key));
 }
 
+static enum bzs_frame_cipher_kind choose_cipher(const struct bzs_hello *own, const struct bzs_hello *other) {
+    if (!own->has_secret)
+        return BZS_CIPHER_NONE;
+    unsigned common_features = other->newest >= FEATURES_VERSION ? own->features & other->features : 0;
+    return (common_features & BZS_HELLO_AES) != 0 ? BZS_CIPHER_AES : BZS_CIPHER_CHACHA20;
+}
+
 const char *bzs_wire_receive_hello(struct bzs_wire *wire, const struct bzs_hello *other, const char *secret) {
     struct bzs_member_address parts;
     if (other->oldest > VERSION || other->newest < OLDEST_VERSION)
@@ -50,7 +67,11 @@ const char *bzs_wire_receive_hello(struct bzs_wire *wire, const struct bzs_hello
     const struct bzs_hello hellos[2] = {calls ? wire->hello : *other, calls ? *other : wire->hello};
     derive(hellos, secret, CALLER_PROOF, calls ? wire->proof : wire->expected_proof);
     derive(hellos, secret, CALLEE_PROOF, calls ? wire->expected_proof : wire->proof);
-    derive(hellos, secret, FRAME_KEY, wire->key);
+    derive(hellos, secret, FRAME_KEY, wire->sent.key);
+    wire->sent.kind = choose_cipher(&wire->hello, other);
+    wire->received = wire->sent;
+    wire->sent.is_from_caller = calls;
+    wire->received.is_from_caller = !calls;
     return NULL;
 }
 
@@ -59,45 +80,41 @@ bool bzs_wire_verify_proof(const struct bzs_wire *wire, const void *proof) {
 }
 
 static size_t frame_size(const struct bzs_wire *wire, size_t content_size) {
-    return HEAD_SIZE + content_size + (wire->hello.has_secret ? crypto_aead_chacha20poly1305_IETF_ABYTES : 0);
+    return BZS_FRAME_HEADER_SIZE + content_size + (wire->hello.has_secret ? BZS_FRAME_TAG_SIZE : 0);
 }
 
 bool bzs_wire_encode(struct bzs_wire *wire, const struct bzs_wire_frame *frame, struct bzs_input *output) {
-    uint8_t nonce[crypto_aead_chacha20poly1305_IETF_NPUBBYTES] = {0};
     size_t size = frame->content.size;
     assert(size <= BZS_FRAME_CONTENT_MAX);
     assert(frame->kind < HAS_MORE);
-    if (!bzs_input_reserve(output, frame_size(wire, size)))
+    assert((wire->sent.kind != BZS_CIPHER_NONE) == wire->hello.has_secret);
+    if (!bzs_input_reserve(output, frame_size(wire, size)) || !bzs_frame_cipher_prepare(&wire->sent))
         return false;
-    uint8_t *head = (uint8_t *)output->data + output->end;
-    uint8_t *content = bzs_put_u32(head, (uint32_t)size);
-    head[3] = (uint8_t)(frame->kind | (frame->has_more ? HAS_MORE : 0));
-    *bzs_put_u64(nonce, wire->frames_sent++) = !wire->is_caller;
-    if (wire->hello.has_secret)
-        crypto_aead_chacha20poly1305_ietf_encrypt(content, NULL, (const uint8_t *)frame->content.data, size,
-                                                  head, HEAD_SIZE, NULL, nonce, wire->key);
-    else
-        memcpy(content, frame->content.data, size);
+    uint8_t *header = (uint8_t *)output->data + output->end;
+    bzs_put_u32(header, (uint32_t)size);
+    header[3] = (uint8_t)(frame->kind | (frame->has_more ? HAS_MORE : 0));
+    if (!bzs_frame_cipher_encrypt(&wire->sent, frame->content, header))
+        return false;
     bzs_input_received(output, frame_size(wire, size));
     return true;
 }
 
-int bzs_wire_decode(struct bzs_wire *wire, void *bytes, size_t size, struct bzs_wire_frame *frame_out) {
-    uint8_t nonce[crypto_aead_chacha20poly1305_IETF_NPUBBYTES] = {0};
-    if (size < HEAD_SIZE)
+int bzs_wire_decode(struct bzs_wire *wire, struct bzs_slice bytes, struct bzs_input *message,
+                    struct bzs_wire_frame *frame_out) {
+    if (bytes.size < BZS_FRAME_HEADER_SIZE)
         return 0;
-    uint8_t *head = bytes, *content = head + HEAD_SIZE;
-    size_t content_size = bzs_load_u32(head) & 0xFFFFFF, whole = frame_size(wire, content_size);
-    if (content_size > BZS_FRAME_CONTENT_MAX)
-        return -1;
-    if (size < whole)
+    const uint8_t *header = (const uint8_t *)bytes.data;
+    size_t size = bzs_load_u32(header) & 0xFFFFFF, whole = frame_size(wire, size);
+    if (size > BZS_FRAME_CONTENT_MAX)
+        return -EBADMSG;
+    if (bytes.size < whole)
         return 0;
-    *bzs_put_u64(nonce, wire->frames_received++) = wire->is_caller;
-    if (wire->hello.has_secret &&
-        crypto_aead_chacha20poly1305_ietf_decrypt(content, NULL, NULL, content, whole - HEAD_SIZE, head,
-                                                  HEAD_SIZE, nonce, wire->key) != 0)
-        return -1;
-    *frame_out =
-        (struct bzs_wire_frame){head[3] % HAS_MORE, head[3] >= HAS_MORE, {(char *)content, content_size}};
+    if (!bzs_input_reserve(message, size > 0 ? size : 1) || !bzs_frame_cipher_prepare(&wire->received))
+        return -ENOMEM;
+    char *content = message->data + message->end;
+    if (!bzs_frame_cipher_decrypt(&wire->received, header, size, content))
+        return -EBADMSG;
+    bzs_input_received(message, size);
+    *frame_out = (struct bzs_wire_frame){header[3] % HAS_MORE, header[3] >= HAS_MORE, {content, size}};
     return (int)whole;
 }

@@ -13,11 +13,11 @@
  *
  * A message is split into frames. A frame has 3 bytes of size (little endian), one byte with the kind of
  * message, and the content. The kind has 0x80 added if more frames follow. With a secret, the content is
- * encrypted and followed by a tag. The cipher is ChaCha20-Poly1305 (RFC 8439), with the 4 header bytes as
- * additional data and the frame number as the nonce.
+ * encrypted and followed by a tag (frame_cipher.h).
  *
- * Version 2 adds tunnel links (net/tunnel_link.h), on which the called side sends frames too. Its frames are
- * numbered separately, and the ninth byte of their nonce is 1.
+ * Version 2 adds tunnel links (net/tunnel_link.h), on which the called side sends frames too. Version 3 adds
+ * feature flags to the hello. The proofs cover them, so nobody between the members can change them. The
+ * cipher is AES if both sides offer it, and otherwise ChaCha20.
  *
  * There is no forward secrecy: anyone who learns the secret can decrypt traffic that was recorded earlier.
  */
@@ -26,17 +26,22 @@
 
 #include "base/input.h"
 #include "base/slice.h"
+#include "raft/group/frame_cipher.h"
 #include "settings/config.h"
 
 /** These sizes are in bytes. */
 enum { BZS_PROOF_SIZE = 32, BZS_FRAME_CONTENT_MAX = 32 * 1024 };
+
+/** The flags in the `features` of a hello. */
+enum { BZS_HELLO_AES = 1 };
 
 /** The hello as it is sent. Its layout is the same in all versions. */
 struct bzs_hello {
     char magic[8];
     uint8_t oldest, newest; /**< The supported protocol versions. The newest common one is used. */
     uint8_t has_secret;
-    uint8_t challenge[32];
+    uint8_t features; /**< Before version 3, this byte is random. */
+    uint8_t challenge[31];
     char address[BZS_ADDRESS_TEXT_SIZE]; /**< The sender's address, padded with zeros. */
 };
 
@@ -45,8 +50,8 @@ struct bzs_wire {
     bool is_caller;
     bool peer_has_tunnels;  /**< The peer supports version 2. */
     struct bzs_hello hello; /**< This side's hello. */
-    uint8_t proof[BZS_PROOF_SIZE], expected_proof[BZS_PROOF_SIZE], key[BZS_PROOF_SIZE];
-    uint64_t frames_sent, frames_received;
+    uint8_t proof[BZS_PROOF_SIZE], expected_proof[BZS_PROOF_SIZE];
+    struct bzs_frame_cipher sent, received;
 };
 
 /** One frame of a message. */
@@ -58,6 +63,8 @@ struct bzs_wire_frame {
 
 /** Initializes the state and creates this side's hello. */
 void bzs_wire_init(struct bzs_wire *wire, const struct bzs_group_settings *settings, bool is_caller);
+/** Frees and wipes the state, which may also be zeroed. */
+void bzs_wire_deinit(struct bzs_wire *wire);
 
 /** Returns true if these bytes could be the start of a hello. */
 bool bzs_wire_may_be_hello(struct bzs_slice bytes);
@@ -75,9 +82,10 @@ bool bzs_wire_verify_proof(const struct bzs_wire *wire, const void *proof);
 bool bzs_wire_encode(struct bzs_wire *wire, const struct bzs_wire_frame *frame, struct bzs_input *output);
 
 /**
- * Decodes the first frame of `bytes` in place. Returns its size, 0 if it is incomplete, or -1 if it is
- * invalid.
+ * Decodes the first frame of `bytes`, and appends its content to `message`. Returns the frame's size, 0 if it
+ * is incomplete, -EBADMSG if it is invalid, or -ENOMEM.
  */
-int bzs_wire_decode(struct bzs_wire *wire, void *bytes, size_t size, struct bzs_wire_frame *frame_out);
+int bzs_wire_decode(struct bzs_wire *wire, struct bzs_slice bytes, struct bzs_input *message,
+                    struct bzs_wire_frame *frame_out);
 
 #endif

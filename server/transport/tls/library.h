@@ -6,6 +6,7 @@
 #define BLITZDB_SERVER_TLS_LIBRARY_H
 
 #include <gnutls/abstract.h>
+#include <gnutls/crypto.h>
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
 
@@ -13,6 +14,10 @@
  * The symbols that are used, without `gnutls_`. `malloc` and `free` are variables that point to functions.
  */
 #define BZS_GNUTLS_NAMES(X)                                                                                  \
+    X(aead_cipher_decrypt)                                                                                   \
+    X(aead_cipher_deinit)                                                                                    \
+    X(aead_cipher_encrypt)                                                                                   \
+    X(aead_cipher_init)                                                                                      \
     X(alert_get)                                                                                             \
     X(alert_get_name)                                                                                        \
     X(alert_send_appropriate)                                                                                \

@@ -177,9 +177,32 @@ def a_write_ends_with_its_leadership(options):
         expect(first.ask("GET", "key") is None, "the script has written in a later term")
 
 
+def frame_buffers_are_freed_in_a_pause(options):
+    def has_large_buffer(member):
+        return int(member.info("memory")["mem_aof_buffer"]) > 2 << 20
+
+    def write_large_frame():
+        """The writes that arrive during one slow sync share the next frame."""
+        for key, client in enumerate(clients):
+            client.connection.sendall(encode("SET", key, VALUE[:200000]))
+        expect(all(client.read() == b"OK" for client in clients), "the writes succeed")
+        return all(map(has_large_buffer, group.members))
+
+    with Group(options.server, "--group-secret", "large frames are encrypted too", member=gated_member(options.gate)) as group:
+        leader = group.settle()
+        with contextlib.ExitStack() as stack:
+            clients = [stack.enter_context(contextlib.closing(leader.client())) for _ in range(30)]
+            for member in group.members:
+                stack.enter_context(member.syncs_delayed(0.1))
+            for _ in range(2):
+                until(write_large_frame, "all members keep a large buffer")
+        until(lambda: not any(map(has_large_buffer, group.members)), "all members have freed their buffers")
+        group.digest()
+
+
 CASES = [each_kind_travels_in_pieces, refusals_change_nothing, writers_of_the_same_key_lose_nothing,
          writers_beside_a_transaction_lose_nothing, losing_the_quorum_ends_the_change,
-         a_failed_leader_exits_during_the_change, a_write_ends_with_its_leadership]
+         a_failed_leader_exits_during_the_change, a_write_ends_with_its_leadership, frame_buffers_are_freed_in_a_pause]
 
 
 def main():

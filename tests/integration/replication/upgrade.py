@@ -121,7 +121,7 @@ class Load:
 
 
 def a_rolling_upgrade_under_load(options):
-    with Group(options.old, election_ms=ELECTION_MS) as group:
+    with Group(options.old, "--group-secret", "old and new members agree on a cipher", election_ms=ELECTION_MS) as group:
         first, second, last = group.members
         with Load(group).running() as load:
             load.await_progress()

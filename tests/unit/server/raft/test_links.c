@@ -120,6 +120,23 @@ Test(links, carry_every_size) {
     }
 }
 
+/* The sender may overwrite a borrowed body at once, whether the link is connecting, idle or congested. */
+Test(links, do_not_keep_a_borrowed_body) {
+    enum { HEADER_SIZE = 100, BURST = 6 };
+    static char body[BZS_RAFT_MESSAGE_SIZE_MAX - HEADER_SIZE];
+    for (size_t i = 0; i <= BURST; i++) {
+        memcpy(body, bytes + HEADER_SIZE, sizeof(body));
+        bzs_links_send(caller.links, bzs_send_item_borrow(called.address, BZS_SEND_RAFT,
+                                                          (struct bzs_slice){bytes, HEADER_SIZE},
+                                                          (struct bzs_slice){body, sizeof(body)}));
+        memset(body, '?', sizeof(body));
+        await_messages(1);
+    }
+    await_messages(1 + BURST);
+
+    cr_assert_eq(sizes[BURST], BZS_RAFT_MESSAGE_SIZE_MAX);
+}
+
 /* A host name is resolved, and each of its addresses is tried. */
 Test(links, follow_a_name) {
     open_side(&called, "localhost");
@@ -267,7 +284,7 @@ Test(links, refuse_bad_hellos) {
     expect_end(connect_and_say("PING\r\n", 6), "not a group member");
     memset(wire.hello.address, 'a', sizeof(wire.hello.address));
     expect_end(connect_and_say(&wire.hello, sizeof(wire.hello)), "no address");
-    wire.hello.oldest = wire.hello.newest = 3;
+    wire.hello.oldest = wire.hello.newest = 4;
     expect_end(connect_and_say(&wire.hello, sizeof(wire.hello)), "version");
 }
 
@@ -303,6 +320,7 @@ Test(links, refuse_changed_frames) {
         expect_end(fd, "damaged");
         cr_assert_eq(count, context == FRAME_SIZE ? 1U : 0U);
         bzs_input_deinit(&frame);
+        bzs_wire_deinit(&wire);
     }
 }
 
@@ -320,6 +338,7 @@ Test(links, refuse_endless_messages) {
 
     expect_end(fd, "too large");
     bzs_input_deinit(&frames);
+    bzs_wire_deinit(&wire);
 }
 
 /* Silent callers do not lock a member out, and are disconnected. */
