@@ -1,6 +1,7 @@
 #include "session/dispatch/accounting.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "catalog/lookup.h"
 #include "session/session.h"
@@ -203,17 +204,24 @@ static void count_error(struct bzs_server *server, const struct bzs_action *acti
     bzs_telemetry_count_error(server->telemetry, action->parts->data, action->parts->size);
 }
 
-bool bzs_account_error_in(struct bzs_server *server, const struct bzs_reply *reply, uint64_t output) {
+struct bzs_slice bzs_account_error_at(const struct bzs_reply *reply, uint64_t output) {
     size_t begin = (size_t)(output - reply->discarded);
     if (output < reply->discarded || begin >= reply->size || reply->data[begin] != '-')
+        return bzs_slice_of("");
+    const char *error = reply->data + begin, *end = memchr(error, '\r', reply->size - begin);
+    return (struct bzs_slice){error, end != NULL ? (size_t)(end - error) : reply->size - begin};
+}
+
+bool bzs_account_count_error(struct bzs_server *server, struct bzs_slice error) {
+    if (error.size == 0)
         return false;
-    struct bzs_slice text = {reply->data + begin + 1, reply->size - begin - 1};
+    struct bzs_slice text = {error.data + 1, error.size - 1};
     bzs_defer(server, &(struct bzs_action){count_error, {0}, &text, 1, .is_diagnostic = true});
     return true;
 }
 
 bool bzs_account_error(const struct bzs_session *session, uint64_t output) {
-    return bzs_account_error_in(session->worker->server, session->reply, output);
+    return bzs_account_count_error(session->worker->server, bzs_account_error_at(session->reply, output));
 }
 
 void bzs_account_failed(const struct bzs_call *call, uint64_t output) {

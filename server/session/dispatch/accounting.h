@@ -90,8 +90,10 @@ void bzs_account_failed(const struct bzs_call *call, uint64_t output);
 void bzs_account_rejected(const struct bzs_call *call, uint64_t output);
 /** The same for an error that belongs to no command; false if what was answered is none. */
 bool bzs_account_error(const struct bzs_session *session, uint64_t output);
-/** Does the same as bzs_account_error() for any reply buffer, in any thread. */
-bool bzs_account_error_in(struct bzs_server *server, const struct bzs_reply *reply, uint64_t output);
+/** Returns the error that begins at this offset of a reply, with its minus sign, or else an empty slice. */
+struct bzs_slice bzs_account_error_at(const struct bzs_reply *reply, uint64_t output);
+/** Counts a result of bzs_account_error_at() by its code, in any thread. Returns false if it is empty. */
+bool bzs_account_count_error(struct bzs_server *server, struct bzs_slice error);
 
 /**
  * Adds a script's call to a tally, which holds the statistics of one run and is discarded if the script is

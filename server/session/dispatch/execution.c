@@ -1,5 +1,6 @@
 #include "session/dispatch/execution.h"
 
+#include <string.h>
 #include <sys/uio.h>
 
 #include "blocking/wake.h"
@@ -18,6 +19,25 @@ enum { WRITE_BYTES = 64 }; /* the memory charged for a write, in addition to its
 
 /* ---- A script ---- */
 
+static struct bzs_slice last_error_of(const struct bzs_execution_script *script) {
+    return (struct bzs_slice){script->last_error, script->last_error_size};
+}
+
+/**
+ * Counts the command errors that a script has caught, as Redis does. An error that the script passes on is
+ * counted only once, as its reply. The `replied` errors inside an array are assumed to come from commands.
+ */
+static void count_caught_errors(const struct bzs_execution_script *script, const struct bzs_call *call,
+                                uint64_t output, uint64_t replied) {
+    const struct bzs_slice last = last_error_of(script), own = bzs_account_error_at(call->reply, output);
+    const bool passes_last = own.size >= last.size && memcmp(own.data, last.data, last.size) == 0;
+    const uint64_t passed_on = own.size > 0 ? passes_last : replied;
+    if (!passes_last)
+        bzs_account_count_error(call->server, last);
+    if (script->error_count > passed_on) /* The connection adds this number to `total_error_replies`. */
+        call->reply->errors += script->error_count - passed_on;
+}
+
 void bzs_execution_run_script(struct bzs_execution *execution, struct bzs_call *call) {
     struct bzs_execution_script *script = &execution->script;
     struct bzs_session *session = &execution->session;
@@ -32,9 +52,8 @@ void bzs_execution_run_script(struct bzs_execution *execution, struct bzs_call *
     session->address = execution->call->session->address;
     if (session->keyspace != keyspace)
         bzs_session_select(session, keyspace);
-    if (call->reply->errors != errors && script->error_end == execution->run.actions.size_bytes)
-        /* The error is counted as the script's own, so the command's count is dropped. */
-        bzs_deferred_truncate(&execution->run.actions, script->error_begin);
+    if (script->error_count > 0 && execution->run.outcome == BZS_RUN_VALID)
+        count_caught_errors(script, call, output, call->reply->errors - errors);
     if (script->is_aborted) {
         bzs_reply_truncate(call->reply, output);
         bzs_reply_error(call->reply, "ERR Script stopped: it kept everybody waiting beyond lua-time-limit");
@@ -203,10 +222,16 @@ static void handle(struct bzs_execution *execution, struct bzs_call *call) {
 }
 
 static bool note_error(struct bzs_execution *execution, const struct bzs_call *call, uint64_t output) {
-    execution->script.error_begin = execution->run.actions.size_bytes;
-    bool is_error = bzs_account_error_in(call->server, call->reply, output);
-    execution->script.error_end = execution->run.actions.size_bytes;
-    return is_error;
+    struct bzs_execution_script *script = &execution->script;
+    const struct bzs_slice error = bzs_account_error_at(call->reply, output);
+    if (!script->runs || error.size == 0)
+        return bzs_account_count_error(call->server, error);
+    bzs_account_count_error(call->server, last_error_of(script));
+    script->error_count++;
+    script->last_error_size =
+        error.size < sizeof(script->last_error) ? error.size : sizeof(script->last_error);
+    memcpy(script->last_error, error.data, script->last_error_size);
+    return true;
 }
 
 /** The clock is read once per command, so a command's time includes the script's work since the last tick. */
@@ -339,7 +364,6 @@ enum bzs_script_action bzs_execution_call(struct bzs_execution *execution, const
     enum bzs_script_action verdict = bzs_execution_yield_if_due(execution);
     if (verdict != BZS_SCRIPT_CONTINUE)
         return verdict;
-    execution->script.error_begin = execution->script.error_end;
     execution->session.in_script = true;
     if (admit(execution, &call))
         bzs_execution_run_command(execution, &call);

@@ -86,9 +86,11 @@ struct bzs_execution {
         size_t argc;
         unsigned flags; /**< ::bzs_execution_flags */
         bool runs, wrote;
-        bool is_aborted; /**< The script must end, but cannot be rolled back. */
-        /** The range of the deferred actions that counts the error of the script's last command. */
-        size_t error_begin, error_end;
+        bool is_aborted;      /**< The script must end, but cannot be rolled back. */
+        uint64_t error_count; /**< The number of the script's commands that failed or were rejected. */
+        size_t last_error_size;
+        /** The beginning of the last command error, which is not counted in `errorstats` yet. */
+        char last_error[48];
     } script;
 };
 

@@ -80,6 +80,26 @@ def refusals(stage):
     same((info["errorstat_ERR"], info["cmdstat_del"].split(",")[3]), ("count=6", "rejected_calls=1"))
 
 
+def error_statistics(stage):
+    """Each error counts once, whether the script catches it or passes it on. The numbers are those of Redis 8.8."""
+    stage.run("SET k v")
+    for text, codes, failed in (
+        ("fail()", {"WRONGTYPE": 1}, 0),
+        ("fail() dawdle() redis.pcall('nothing')", {"WRONGTYPE": 1, "ERR": 1}, 0),
+        ("fail() fail() c('lpop', 'k')", {"WRONGTYPE": 3}, 1),
+        ("fail() return {err = 'OWN error'}", {"WRONGTYPE": 1, "OWN": 1}, 1),
+        ("local e = fail() c('publish', 'a', 'b') return e", {"WRONGTYPE": 1}, 1),
+        ("return {fail(), fail()}", {"WRONGTYPE": 2}, 0),  # Redis also counts two failed calls of EVAL here.
+    ):
+        call = script("local function fail() return redis.pcall('lpop', 'k') end " + text)
+        for commands in ([call], [["MULTI"], call, ["EXEC"]]):
+            for command in (["CONFIG", "RESETSTAT"], *commands):
+                stage.own.ask(*command)
+            same(stage.own.info("errorstats"), {"errorstat_" + code: "count=%d" % codes[code] for code in codes})
+            same(int(stage.own.info("stats")["total_error_replies"]), sum(codes.values()))
+            same(stage.own.info("commandstats")["cmdstat_eval"].split(",")[-1], "failed_calls=%d" % failed)
+
+
 def own_session(stage):
     ask = stage.own.ask
     same(ask(*script("c('select', 1) c('set', 'k', 1) c('move', 'k', 2) return c('blpop', 'l', 0)")), None)
@@ -363,7 +383,7 @@ def one_clock(stage):
 
 EVERYWHERE = [effects_once, unseen_until_its_end, tracked_and_served, in_transactions, watched_to_the_end, killed,
               claims, paused, gone_meanwhile, crossing, hot_key, crash, publishes_what_is_current, served_in_order_of_writes]
-IN_ONE_THREAD = [refusals, own_session, memory_limit, bounded, cannot_pause, answered_after_sync, shutdown,
+IN_ONE_THREAD = [refusals, error_statistics, own_session, memory_limit, bounded, cannot_pause, answered_after_sync, shutdown,
                  shutdown_after_flush, snapshot_at_shutdown_after_flush, ends_while_fields_expire, one_clock]
 
 
