@@ -156,12 +156,23 @@ bool bzs_long_ranks(const struct bzs_call *call) {
     return count > 0 && bzs_long_weight(call, call->argv[1], (uint64_t)count) >= BZS_LONG_ELEMENTS;
 }
 
+bool bzs_long_limit_on_keys(const struct bzs_call *call, uint64_t limit) {
+    struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
+    if (bzs_keys_find(call->command, call->argv, call->argc, ranges) == 0)
+        return false;
+    for (size_t key = ranges[0].first; key <= ranges[0].last; key += ranges[0].step)
+        if (bzs_long_limit(call, call->argv[key], limit))
+            return true;
+    return false;
+}
+
 bool bzs_long_count(const struct bzs_call *call) {
     size_t index = call->argc > 4 && bzs_arg_is(call->argv[call->argc - 2], "count") ? call->argc - 1 : 2;
     int64_t count;
-    return call->argc > 2 && bzs_parse_integer(call->argv[index], &count) &&
-           bzs_long_limit(call, call->argv[index == 2 ? 1 : 2],
-                          count < 0 ? -(uint64_t)count : (uint64_t)count) &&
+    if (call->argc <= 2 || !bzs_parse_integer(call->argv[index], &count))
+        return false;
+    const uint64_t limit = count < 0 ? -(uint64_t)count : (uint64_t)count;
+    return limit >= BZS_WEIGHED_LIMIT && bzs_long_limit_on_keys(call, limit) &&
            (count < 0 || bzs_long_keys(call));
 }
 

@@ -59,6 +59,9 @@ bool bzs_long_difference(const struct bzs_call *call);
 /** Returns true if the elements between the ranks in arguments 2 and 3 weigh ::BZS_LONG_ELEMENTS. */
 bool bzs_long_ranks(const struct bzs_call *call);
 
+/** Works like bzs_long_limit() for a limit that may apply to any key of the call. */
+bool bzs_long_limit_on_keys(const struct bzs_call *call, uint64_t limit);
+
 /**
  * Returns true if the elements that the count asks for weigh at least ::BZS_LONG_ELEMENTS. A negative count
  * allows repeats. The count is argument 2, or the last argument if it follows the word COUNT.

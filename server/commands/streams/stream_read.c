@@ -393,9 +393,9 @@ static bool is_long(const struct bzs_call *call) {
     struct reading reading;
     uint64_t count = 0;
     trial.reply = &nowhere;
-    bool is_open =
-        read_options(&trial, &reading) && reading.condition.timeout.until_ms == 0 &&
-        (reading.limit == 0 || bzs_long_limit(call, call->argv[reading.condition.first], reading.limit));
+    bool is_open = read_options(&trial, &reading) && reading.condition.timeout.until_ms == 0 &&
+                   (reading.limit == 0 ||
+                    (reading.limit >= BZS_WEIGHED_LIMIT && bzs_long_limit_on_keys(call, reading.limit)));
     bzs_reply_deinit(&nowhere);
     for (size_t i = 0; is_open && i < reading.condition.count; i++)
         count += weigh_entries(call, &reading.condition, i);

@@ -14,8 +14,11 @@ TYPES = [
     ("SADD k", ["SMEMBERS k", "SUNIONSTORE union k", "SINTERCARD 2 k k", "SRANDMEMBER k 1100"],
      ["SRANDMEMBER k 150"]),
     ("ZADD k {}", ["ZRANGE k 0 -1", "ZRANGEBYSCORE k 0 1100"], ["ZRANGEBYSCORE k 0 150"]),
-    ("XADD k 1-{} field", ["XRANGE k - +", "XRANGE k - + COUNT 1100", "XREAD STREAMS k 0"],
+    ("XADD k 1-{} field", ["XRANGE k - +", "XRANGE k - + COUNT 1100", "XREAD STREAMS k 0",
+                           "XREAD COUNT 1100 STREAMS absent k 0 0"],
      ["XRANGE k - + COUNT 150", "XREAD STREAMS k 1-1000"]),
+    ("RPUSH k", ["LMPOP 2 absent k LEFT COUNT 1100"], ["LMPOP 1 absent LEFT COUNT 1100"]),
+    ("ZADD k {}", ["ZMPOP 2 absent k MIN COUNT 1100"], ["ZMPOP 1 absent MIN COUNT 1100"]),
 ]
 
 
@@ -28,6 +31,7 @@ def few_large_elements(stage):
             for line, client in waiting.items():
                 client.connection.sendall(encode(*line.split()))
             stage.run(*short_commands)
+            stage.run("PING")  # The replies of the previous iteration have now been sent.
             for line, client in waiting.items():
                 expect(is_silent(client), "%.40s waits for the pool" % line)
         for line, client in waiting.items():
