@@ -24,6 +24,7 @@ enum { BZS_WEIGHT_BYTES = 8192 };
 /**
  * Weighing needs another lookup, which would slow down small commands. So the size is ignored if a call has
  * fewer than ::BZS_WEIGHED_ELEMENTS elements, or if its arguments limit it to fewer than ::BZS_WEIGHED_LIMIT.
+ * Most such reads are offloaded later, when their reply grows (::BZS_RESTARTABLE).
  */
 enum { BZS_WEIGHED_ELEMENTS = 128, BZS_WEIGHED_LIMIT = 1025 };
 

@@ -61,9 +61,12 @@ void bzs_elements_read(const struct bzs_call *call, struct bzs_slice key, bool f
     bzs_data_looked_up(call, key, found || bzs_data_type(call, key) != BLITZDB_TYPE_NONE);
 }
 
-static void end_read(struct bzs_listing *listing, blitzdb_status status) {
+void bzs_elements_end_read(struct bzs_listing *listing, blitzdb_status status) {
     bzs_listing_end(listing, status);
-    bzs_elements_read(listing->call, listing->call->argv[1], listing->shown > listing->absent);
+    if ((listing->shape & BZS_RESTARTED) != 0)
+        bzs_reply_truncate(listing->call->reply, listing->start);
+    else
+        bzs_elements_read(listing->call, listing->call->argv[1], listing->shown > listing->absent);
 }
 
 void bzs_elements_length(struct bzs_call *call, uint32_t type) {
@@ -80,9 +83,9 @@ void bzs_elements_range(struct bzs_call *call, uint32_t type, const blitzdb_rang
     struct bzs_listing listing;
     uint64_t count = 0;
 
-    bzs_listing_begin(&listing, call, shape, &count);
-    end_read(&listing, blitzdb_collection_range(call->db, key.data, key.size, type, range, bzs_listing_add,
-                                                &listing, &count));
+    bzs_listing_begin(&listing, call, shape | BZS_RESTARTABLE, &count);
+    bzs_elements_end_read(&listing, blitzdb_collection_range(call->db, key.data, key.size, type, range,
+                                                             bzs_listing_add, &listing, &count));
 }
 
 void bzs_elements_find(struct bzs_call *call, uint32_t type, unsigned shape) {
@@ -93,9 +96,9 @@ void bzs_elements_find(struct bzs_call *call, uint32_t type, unsigned shape) {
 
     if (!bzs_elements_init(&names, call, 2, 1))
         return;
-    bzs_listing_begin(&listing, call, shape, &count);
-    end_read(&listing, blitzdb_collection_find(call->db, key.data, key.size, type, names.count, names.list,
-                                               bzs_listing_add, &listing));
+    bzs_listing_begin(&listing, call, shape | BZS_RESTARTABLE, &count);
+    bzs_elements_end_read(&listing, blitzdb_collection_find(call->db, key.data, key.size, type, names.count,
+                                                            names.list, bzs_listing_add, &listing));
     bzs_elements_deinit(&names);
 }
 
@@ -200,9 +203,9 @@ void bzs_elements_random(struct bzs_call *call, uint32_t type) {
 
     if (call->argc > 2 && !parse_sample(call, type, &wanted, &shape))
         return;
-    bzs_listing_begin(&listing, call, shape, &count);
-    end_read(&listing, blitzdb_collection_sample(call->db, key.data, key.size, type, wanted, bzs_listing_add,
-                                                 &listing, &count));
+    bzs_listing_begin(&listing, call, shape | BZS_RESTARTABLE, &count);
+    bzs_elements_end_read(&listing, blitzdb_collection_sample(call->db, key.data, key.size, type, wanted,
+                                                              bzs_listing_add, &listing, &count));
 }
 
 /* ---- Unions, intersections, differences ---- */

@@ -44,6 +44,9 @@ void bzs_elements_stored(struct bzs_call *call, uint32_t type, const char *event
 /** Counts a read as a keyspace hit or miss. If `found` is false, a lookup decides whether the key exists. */
 void bzs_elements_read(const struct bzs_call *call, struct bzs_slice key, bool found);
 
+/** Ends a ::BZS_RESTARTABLE listing of the key in argument 1, and counts the read unless it was restarted. */
+void bzs_elements_end_read(struct bzs_listing *listing, blitzdb_status status);
+
 /* The next functions run whole commands, including reply, statistics and events. The key is argument 1. */
 
 /** Runs HLEN, SCARD, ZCARD or LLEN. */

@@ -3,7 +3,19 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "commands/long.h"
+#include "session/dispatch/offload.h"
 #include "session/shared/shared.h"
+
+enum { CHECK_INTERVAL_BYTES = 1024 * 1024 };
+
+/** Returns `size`, or the limit on the client's unsent bytes if that is less. */
+static uint64_t within_output_limit(const struct bzs_call *call, uint64_t size) {
+    int64_t limit = atomic_load_explicit(&call->server->config->output_limits[BZS_OUTPUT_NORMAL].hard,
+                                         memory_order_relaxed);
+
+    return limit > 0 && (uint64_t)limit < size ? (uint64_t)limit : size;
+}
 
 static bool has_pairs(unsigned shape) {
     return (shape & (BZS_WITH_VALUES | BZS_WITH_SCORES)) != 0 && (shape & BZS_WITHOUT_NAMES) == 0;
@@ -11,19 +23,37 @@ static bool has_pairs(unsigned shape) {
 
 void bzs_listing_begin(struct bzs_listing *listing, struct bzs_call *call, unsigned shape,
                        const uint64_t *count) {
-    int64_t limit = atomic_load_explicit(&call->server->config->output_limits[BZS_OUTPUT_NORMAL].hard,
-                                         memory_order_relaxed);
-
     if (call->reply->protocol >= 3 && has_pairs(shape) && (shape & (BZS_FLAT | BZS_AS_MAP)) == 0)
         shape |= BZS_NESTED;
     listing->call = call;
     listing->shape = shape;
     listing->count = count;
     listing->start = bzs_reply_stream_end(call->reply);
-    listing->output_max = limit > 0 ? (uint64_t)limit : UINT64_MAX;
+    listing->check_size = within_output_limit(call, CHECK_INTERVAL_BYTES);
     listing->shown = listing->absent = listing->held = 0;
     listing->capacity = BZS_INTEGERS_INLINE;
     listing->integers = listing->few;
+}
+
+/** Estimates from the elements so far whether the whole reply is large enough for the job pool. */
+static bool will_be_long(const struct bzs_listing *listing) {
+    const uint64_t size = bzs_reply_stream_end(listing->call->reply) - listing->start;
+
+    return size > CHECK_INTERVAL_BYTES / 2 &&
+           size / (listing->shown - 1) * *listing->count / BZS_WEIGHT_BYTES >= BZS_LONG_ELEMENTS &&
+           listing->shown <= *listing->count / 2; /* A later restart would waste more than it saves. */
+}
+
+bool bzs_listing_check_size(struct bzs_listing *listing) {
+    struct bzs_call *call = listing->call;
+    const uint64_t unsent = call->reply->size - call->reply->sent;
+
+    listing->check_size = within_output_limit(call, unsent + CHECK_INTERVAL_BYTES);
+    call->reply->failed |= unsent > listing->check_size;
+    if ((listing->shape & BZS_RESTARTABLE) != 0 && !call->reply->failed && bzs_call_may_suspend(call) &&
+        will_be_long(listing) && bzs_offload(call))
+        listing->shape ^= BZS_RESTARTABLE | BZS_RESTARTED;
+    return !call->reply->failed && (listing->shape & BZS_RESTARTED) == 0;
 }
 
 static void announce(struct bzs_reply *reply, unsigned shape, uint64_t count) {
@@ -133,9 +163,9 @@ int bzs_listing_add(void *user, const blitzdb_element *element) {
     if (listing->shown++ == 0 && listing->count != NULL)
         announce(reply, shape, *listing->count);
     listing->absent += element == NULL;
-    if (reply->size - reply->sent > listing->output_max)
-        reply->failed = true;
-    else if ((shape & BZS_AS_PRESENCE) != 0)
+    if (!bzs_listing_may_continue(listing))
+        return 1;
+    if ((shape & BZS_AS_PRESENCE) != 0)
         bzs_reply_integer(reply, element != NULL);
     else if (element == NULL)
         bzs_reply_null(reply);

@@ -30,6 +30,9 @@ enum bzs_shape {
     BZS_NULL_IF_NONE = 1 << 8,  /**< a null array in place of an empty one */
     BZS_AS_PRESENCE = 1 << 9,   /**< 1 for an element, and 0 in place of null for an absent one */
     BZS_ASCENDING = 1 << 10,    /**< leading integers are sorted, as in a set that began as an intset */
+    /** The command only reads, so it may start again in the job pool if its reply turns out to be long. */
+    BZS_RESTARTABLE = 1 << 11,
+    BZS_RESTARTED = 1 << 12, /**< The listing sets this if it has offloaded the command. */
 };
 
 /** Up to this many integers are sorted without an allocation. */
@@ -41,7 +44,7 @@ struct bzs_listing {
     unsigned shape;
     const uint64_t *count;
     uint64_t start;      /**< the offset of the reply in the output stream */
-    uint64_t output_max; /**< the limit on the client's unsent bytes */
+    uint64_t check_size; /**< the number of unsent bytes above which the size of the reply is checked */
     uint64_t shown;      /**< elements so far, absent ones included */
     uint64_t absent;     /**< the number of absent elements among `shown` */
     size_t held;         /**< the number of integers that are buffered for sorting */
@@ -56,6 +59,16 @@ struct bzs_listing {
  */
 void bzs_listing_begin(struct bzs_listing *listing, struct bzs_call *call, unsigned shape,
                        const uint64_t *count);
+
+/** Enforces the output limit, and offloads a ::BZS_RESTARTABLE command. Returns false if the listing must
+ * stop. */
+bool bzs_listing_check_size(struct bzs_listing *listing);
+
+/** Calls bzs_listing_check_size() if that is due. `shown` must already include the next element. */
+static inline bool bzs_listing_may_continue(struct bzs_listing *listing) {
+    const struct bzs_reply *reply = listing->call->reply;
+    return reply->size - reply->sent <= listing->check_size || bzs_listing_check_size(listing);
+}
 
 /** Adds an element to the reply. It is a ::blitzdb_element_fn whose `user` is the listing. */
 int bzs_listing_add(void *user, const blitzdb_element *element);

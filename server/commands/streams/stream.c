@@ -53,12 +53,13 @@ struct bzs_reply *bzs_stream_next_item(struct bzs_listing *listing) {
     struct bzs_reply *reply = listing->call->reply;
     if (listing->shown++ == 0 && listing->count != NULL)
         bzs_reply_array(reply, *listing->count);
-    reply->failed |= reply->size - reply->sent > listing->output_max;
+    (void)bzs_listing_may_continue(listing); /* The callers stop after this item. */
     return reply;
 }
 
 int bzs_stream_show_entry(void *user, blitzdb_stream_entry *entry) {
-    struct bzs_reply *reply = bzs_stream_next_item(user);
+    struct bzs_listing *listing = user;
+    struct bzs_reply *reply = bzs_stream_next_item(listing);
     blitzdb_element field;
     bzs_reply_array(reply, 2);
     bzs_reply_stream_id(reply, entry->id);
@@ -70,7 +71,7 @@ int bzs_stream_show_entry(void *user, blitzdb_stream_entry *entry) {
         bzs_reply_bulk(reply, field.data, field.size);
         bzs_reply_bulk(reply, field.value, field.value_size);
     }
-    return reply->failed;
+    return reply->failed || (listing->shape & BZS_RESTARTED) != 0;
 }
 
 bool bzs_stream_asks_for_few(const struct bzs_call *call, size_t index) {

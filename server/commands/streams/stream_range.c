@@ -28,12 +28,12 @@ static void show_range(struct bzs_call *call, bool is_reverse) {
         return;
     bool wants_none = call->argc > 4 && span.limit == 0;
     bzs_listing_begin(&listing, call,
-                      wants_none && bzs_data_type(call, key) != BLITZDB_TYPE_NONE ? BZS_NULL_IF_NONE : 0,
+                      wants_none && bzs_data_type(call, key) != BLITZDB_TYPE_NONE ? BZS_NULL_IF_NONE
+                                                                                  : BZS_RESTARTABLE,
                       &count);
-    bzs_listing_end(&listing,
-                    blitzdb_stream_range(call->db, key.data, key.size, &span,
-                                         wants_none ? NULL : bzs_stream_show_entry, &listing, &count));
-    bzs_elements_read(call, key, count > 0);
+    bzs_elements_end_read(&listing,
+                          blitzdb_stream_range(call->db, key.data, key.size, &span,
+                                               wants_none ? NULL : bzs_stream_show_entry, &listing, &count));
 }
 
 static void run_xrange(struct bzs_call *call) {

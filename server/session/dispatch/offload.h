@@ -13,7 +13,7 @@
 bool bzs_offload_if_long(struct bzs_call *call);
 
 /**
- * Offloads a command whose handler has found out that it is long. The handler must not have replied, and
+ * Offloads a command whose handler has found out that it is long. The handler must leave no reply, and
  * bzs_call_may_suspend() must be true. Returns false if the command has to run here.
  */
 bool bzs_offload(struct bzs_call *call);

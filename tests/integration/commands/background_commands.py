@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from attack_tools import wait_until
 from durability_cases import GatedServer, is_silent
-from large_elements import few_large_elements
+from large_elements import few_large_elements, restarted_reads
 from server_process import ServerProcess, stopped_at_end
 from wire import client_of, encode, expect
 
@@ -563,6 +563,7 @@ IN_ONE_THREAD = [
     little_work_on_large_keys,
     dumps_of_few_large_elements,
     few_large_elements,
+    restarted_reads,
     small_limits_on_large_keys,
     near_list_matches, pipeline_above_the_input_limit,
     limited_intersections,

@@ -1,4 +1,4 @@
-"""A case of background_commands.py with collections that have few but large elements."""
+"""Cases of background_commands.py with collections that have few but large elements."""
 
 from durability_cases import is_silent
 from wire import encode, expect
@@ -21,6 +21,14 @@ TYPES = [
     ("ZADD k {}", ["ZMPOP 2 absent k MIN COUNT 1100"], ["ZMPOP 1 absent MIN COUNT 1100"]),
 ]
 
+# These reads have too few elements to be weighed in advance.
+UNWEIGHED = [
+    ("HSET k {}", ["HGETALL k", "HMGET k" + " 1" * 40, "HRANDFIELD k -40 WITHVALUES"], ["HMGET k 1 2 3 4 5 6"]),
+    ("RPUSH k", ["LRANGE k 0 999"], ["LRANGE k 0 5"]),
+    ("SADD k", ["SMEMBERS k"], ["SRANDMEMBER k 6"]),
+    ("XADD k 1-{} field", ["XRANGE k - + COUNT 100"], ["XRANGE k - + COUNT 6"]),
+]
+
 
 def few_large_elements(stage):
     """A command needs a pool thread if it reads many bytes, and not merely because its key is large."""
@@ -37,4 +45,23 @@ def few_large_elements(stage):
         for line, client in waiting.items():
             reply = client.read()
             expect(reply and isinstance(reply, (list, int)), "%.40s returns its result" % line)
+        stage.run("FLUSHALL")
+
+
+def restarted_reads(stage):
+    """A read starts again in a pool thread when its reply grows large, and is answered and counted only once."""
+    for add, long_commands, short_commands in UNWEIGHED:
+        with stage.pool_held():
+            stage.run(*(add.format(i) + " %01000000d" % i for i in range(40)))
+            waiting = {line: stage.client() for line in long_commands}
+            for line, client in waiting.items():
+                client.connection.sendall(encode("ECHO", "before") + encode(*line.split()) + encode("ECHO", "after"))
+                expect(client.read() == b"before", "the earlier reply is kept")
+            stage.run(*short_commands)
+            expect(stage.own.info("stats")["keyspace_hits"] == "1", "%s wait for the pool" % long_commands)
+        for line, client in waiting.items():
+            expect(len(client.read()) in (40, 80) and client.read() == b"after", "%.40s returns its result" % line)
+        expect(int(stage.own.info("stats")["keyspace_hits"]) == 1 + len(waiting), "each read is one hit")
+        stage.run("MULTI", long_commands[0])
+        expect(len(stage.run("EXEC")[0]) in (40, 80), "a transaction does not restart the read")
         stage.run("FLUSHALL")
