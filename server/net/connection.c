@@ -5,6 +5,7 @@
 
 #include "net/tunnel.h"
 #include "session/address.h"
+#include "session/background.h"
 #include "session/multi.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
@@ -138,6 +139,19 @@ static bool awaits_leaders_replies(const struct bzs_connection *connection) {
     return connection->session.has_tunnel && connection->tunnel->phase == BZS_TUNNEL_IS_PAUSING;
 }
 
+/**
+ * Returns true if more input should be read during a search, because the end of the input cancels it. TCP
+ * reports that end only after all earlier bytes. The limit is 16 MiB by default.
+ */
+static bool reads_ahead_of_search(const struct bzs_connection *connection) {
+    enum { INPUT_LIMIT_DIVISOR = 64 };
+    const struct bzs_session *session = &connection->session;
+    const size_t limit = (size_t)session->worker->server->config->query_buffer_max / INPUT_LIMIT_DIVISOR;
+    return session->background != NULL &&
+           (session->background->queued->command->traits & BZS_ON_INDEX) != 0 &&
+           bzs_input_size(&connection->input) < limit;
+}
+
 bool bzs_connection_has_backlog(const struct bzs_connection *connection) {
     enum { READ_AHEAD_SIZE = 256 * 1024 };
     /* A client that does not take its replies may be waiting to send the rest of its pipeline. */
@@ -146,7 +160,8 @@ bool bzs_connection_has_backlog(const struct bzs_connection *connection) {
         return false;
     /* The end of the input cancels an open-ended wait, so the input must be read meanwhile. */
     if (bzs_session_is_waiting(&connection->session))
-        return !bzs_session_wait_is_open_ended(&connection->session) && !awaits_leaders_replies(connection);
+        return !bzs_session_wait_is_open_ended(&connection->session) && !awaits_leaders_replies(connection) &&
+               !reads_ahead_of_search(connection);
     return connection->commands_left && !bzs_connection_is_paused(connection);
 }
 

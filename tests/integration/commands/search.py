@@ -290,6 +290,7 @@ def endless_queries(server, client):
         answers(client, "CLIENT KILL ID %d" % number, 1)
     same(queued.read(), "Timeout limit was reached")
     last, _ = under_way(server, client, endless)
+    busy[2][0].connection.sendall(b"EXISTS %01000d\r\n" % 0 * 2000)  # This is more than the usual read-ahead.
     busy[2][0].connection.shutdown(socket.SHUT_WR)
     expect("client has closed" in busy[2][0].read(), "the query of a client that has gone ends")
     same(server.signal(signal.SIGTERM), 0)
