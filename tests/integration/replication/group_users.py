@@ -297,6 +297,23 @@ def a_login_sees_a_forwarded_change(options):
             fails(Client(follower).ask("AUTH", *login.split()), "WRONGPASS")
 
 
+def a_denied_change_delays_no_login(options):
+    with new_group(options, "--group-forward", "yes", "--threads", 1) as group:
+        leader, follower = group.leader(), group.followers()[0]
+        equal(leader.ask("ACL", "SETUSER", "app", "on", "nopass", *ALL, "-acl"), b"OK")
+        await_same_users(group)
+        denied, newcomer, observer = logged_in(follower, "app", "any"), follower.client(), follower.client()
+        equal(denied.ask("SET", "k", 1), b"OK")  # This opens a tunnel.
+        fails(denied.ask("ACL", "LOAD"), "NOPERM")
+        leader.pause()  # A login that waits for the leader's users now keeps waiting.
+        newcomer.connection.sendall(encode("AUTH", "app", "any"))
+        for _ in range(2):  # The second reply follows the iteration that has handled the login.
+            equal(observer.ask("PING"), b"PONG")
+        expect(select.select([newcomer.connection], [], [], 0)[0], "the login is answered at once")
+        leader.resume()
+        equal(newcomer.read(), b"OK")
+
+
 def a_password_without_a_secret_is_reported(options):
     with Group(options.server, SETTING, "yes", size=2) as group:
         leader, follower, advice = group.leader(), group.followers()[0], "set the same 'group-secret'"
@@ -500,6 +517,7 @@ CASES = [
     a_new_password_works_at_once,
     new_rights_work_at_once,
     a_login_sees_a_forwarded_change,
+    a_denied_change_delays_no_login,
     waits_cover_changes_of_users,
     a_password_without_a_secret_is_reported,
     an_uncommitted_grant_never_applies,

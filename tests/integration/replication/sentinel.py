@@ -232,6 +232,24 @@ def case_election(options):
               "the old leader is down too")
 
 
+def case_silence(options):
+    """The link of a replica is up until the replica has failed, because healthy ones are silent during an election."""
+    with Group(options.server, election_ms=1000) as group:
+        client, silent = group.leader().client(), group.followers()[0]
+        until(lambda: listed(client, "replicas")[silent.port][b"master-link-status"] == b"ok", "the link is up")
+        term = client.info("replication")["group_term"]
+        silent.pause()
+
+        def has_failed():
+            replica, info = listed(client, "replicas")[silent.port], client.info("replication")
+            is_down = b"s_down" in replica[b"flags"]
+            if (info["group_state"], info["group_term"]) == ("leader", term):  # Without a leader, all links are down.
+                same(replica[b"master-link-status"], b"err" if is_down else b"ok")
+            return is_down
+
+        until(has_failed, "the replica has failed")
+
+
 def own_link(client):
     """Returns what ROLE and INFO say about a follower's link, or None if either names no leader."""
     (_, _, port, state, _), info = client.ask("ROLE"), client.info("replication")
@@ -449,7 +467,7 @@ def main():
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
     names = options.cases or ["group", "forwarding", "passwords", "no_password", "own_password_beside_an_open_port",
-                              "election", "joining", "loading", "refusals", *["tls"] * options.tls]
+                              "election", "silence", "joining", "loading", "refusals", *["tls"] * options.tls]
     with ThreadPoolExecutor(3) as pool:  # The cases mostly wait for timeouts.
         list(pool.map(lambda name: globals()["case_" + name](options), names))
 
