@@ -13,7 +13,7 @@ static void step(struct bzs_pattern *pattern, size_t steps) {
 }
 
 /** Returns true if the class `%letter` matches the byte. */
-static bool is_of_class(char letter, unsigned char byte) {
+static inline bool is_of_class(char letter, unsigned char byte) {
     static int (*const tests[256])(int) = {
         ['a'] = isalpha, ['c'] = iscntrl, ['d'] = isdigit, ['l'] = islower, ['p'] = ispunct,
         ['s'] = isspace, ['u'] = isupper, ['w'] = isalnum, ['x'] = isxdigit};
@@ -25,7 +25,7 @@ static bool is_of_class(char letter, unsigned char byte) {
 }
 
 /** Returns true if the set `[...]` matches the byte. */
-static bool is_in_set(struct bzs_slice set, unsigned char byte) {
+static inline bool is_in_set(struct bzs_slice set, unsigned char byte) {
     bool is_negated = set.data[1] == '^', is_listed = false;
     const char *close = set.data + set.size - 1;
     for (const char *at = set.data + 1 + is_negated; at < close && !is_listed;) {
@@ -38,7 +38,7 @@ static bool is_in_set(struct bzs_slice set, unsigned char byte) {
 }
 
 /** Returns the character class at the start of the pattern. */
-static struct bzs_slice read_class(struct bzs_pattern *pattern, const char *items) {
+static inline struct bzs_slice read_class(struct bzs_pattern *pattern, const char *items) {
     if (items[0] == '%' && items[1] == '\0')
         luaL_error(pattern->lua, "malformed pattern (ends with '%%')");
     if (items[0] != '[')
@@ -61,23 +61,81 @@ static inline bool matches_class(struct bzs_pattern *pattern, struct bzs_slice c
                            : is_in_set(class, (unsigned char)*at);
 }
 
+/** Returns the first position from `at` up to `end` where the result of matching the class is not `matches`.
+ */
+static const char *skip_in_piece(struct bzs_slice class, bool matches, const char *at, const char *end) {
+    if (class.size > 2)
+        while (at < end && is_in_set(class, (unsigned char)*at) == matches)
+            at++;
+    else if (class.size == 2)
+        while (at < end && is_of_class(class.data[1], (unsigned char)*at) == matches)
+            at++;
+    else if (class.data[0] != '.')
+        while (at < end && (class.data[0] == *at) == matches)
+            at++;
+    else if (matches)
+        at = end;
+    return at;
+}
+
+/** Skips the bytes that a class matches, or those that it does not match. It counts the steps in pieces. */
+static const char *skip(struct bzs_pattern *pattern, struct bzs_slice class, bool matches, const char *at) {
+    enum { PIECE_BYTES = 128 };
+    const ptrdiff_t piece = class.size < PIECE_BYTES ? PIECE_BYTES : 1;
+    for (;;) {
+        const char *from = at;
+        at = skip_in_piece(class, matches, at, pattern->end - at > piece ? at + piece : pattern->end);
+        step(pattern, class.size + class.size * (size_t)(at - from) / 4);
+        if (at - from < piece)
+            return at;
+    }
+}
+
+/** Returns true if the character after a class allows the class to match no byte. */
+static bool is_optional(char mark) {
+    return mark == '*' || mark == '?' || mark == '-';
+}
+
+/** Returns the literal byte that must come next for the rest of a pattern to match, or 0 if none is known. */
+static char required_byte(const char *items) {
+    static const bool is_special[256] = {
+        [0] = true, ['$'] = true, ['%'] = true, ['('] = true, [')'] = true, ['.'] = true, ['['] = true};
+    items += items[0] == ')';
+    if (is_special[(unsigned char)items[0]] || is_optional(items[1]))
+        return 0;
+    return items[0];
+}
+
 /* Each of these functions returns the position in the text after the match, or NULL if there is no match. */
 
 static const char *match(struct bzs_pattern *pattern, const char *items, const char *at);
 
-/** Matches a class followed by `*`, `+`, `?` or `-`, and then the rest of the pattern. */
-static const char *match_repeated(struct bzs_pattern *pattern, struct bzs_slice class, const char *at) {
-    char mark = class.data[class.size];
-    const char *rest = class.data + class.size + 1;
-    ptrdiff_t count = 0, max = mark == '-' ? 0 : mark == '?' ? 1 : PTRDIFF_MAX;
-    while (count < max && matches_class(pattern, class, at + count))
-        count++;
-    for (; count >= (mark == '+'); count += mark == '-' ? 1 : -1) {
-        const char *end = match(pattern, rest, at + count);
-        if (end != NULL || (mark == '-' && !matches_class(pattern, class, at + count)))
-            return end;
+/** Matches a class followed by `-`, and then the rest of the pattern. */
+static const char *match_lazy(struct bzs_pattern *pattern, struct bzs_slice class, const char *at) {
+    const char *rest = class.data + class.size + 1, *end = match(pattern, rest, at);
+    const char required = required_byte(rest);
+    while (end == NULL && matches_class(pattern, class, at++))
+        if (required == 0 || *at == required)
+            end = match(pattern, rest, at);
+    return end;
+}
+
+/** Matches a class followed by `*`, `+` or `?`, and then the rest of the pattern. */
+static const char *match_greedy(struct bzs_pattern *pattern, struct bzs_slice class, const char *at) {
+    const char mark = class.data[class.size];
+    const char *rest = class.data + class.size + 1, *shortest = at + (mark == '+');
+    if (!matches_class(pattern, class, at))
+        return mark == '+' ? NULL : match(pattern, rest, at);
+    at = mark == '?' ? at + 1 : skip(pattern, class, true, at + 1);
+    const char *end = match(pattern, rest, at);
+    for (const char required = required_byte(rest); end == NULL && at > shortest;) {
+        at--;
+        if (required == 0 || *at == required)
+            end = match(pattern, rest, at);
+        else
+            step(pattern, 1);
     }
-    return NULL;
+    return end;
 }
 
 /** Opens a capture and matches the rest of the pattern. */
@@ -164,8 +222,10 @@ static const char *match(struct bzs_pattern *pattern, const char *items, const c
         } else {
             struct bzs_slice class = read_class(pattern, items);
             items += class.size;
-            if (*items == '*' || *items == '+' || *items == '?' || *items == '-')
-                return match_repeated(pattern, class, at);
+            if (*items == '*' || *items == '+' || *items == '?')
+                return match_greedy(pattern, class, at);
+            if (*items == '-')
+                return match_lazy(pattern, class, at);
             at = matches_class(pattern, class, at) ? at + 1 : NULL;
         }
     }
@@ -182,15 +242,29 @@ void bzs_pattern_init(struct bzs_pattern *pattern, lua_State *lua, struct bzs_sl
     pattern->steps = 0;
 }
 
+/**
+ * Skips the positions at which the first item of the pattern cannot match. It skips nothing unless that item
+ * is a class that must match at least once.
+ */
+static const char *skip_to_candidate(struct bzs_pattern *pattern, const char *at) {
+    const char *items = pattern->items + (pattern->items[0] == '(');
+    if (items[0] == '\0' || items[0] == '(' || items[0] == ')' || items[0] == '$' ||
+        (items[0] == '%' && (items[1] == 'b' || items[1] == 'f' || (items[1] >= '0' && items[1] <= '9'))))
+        return at;
+    const struct bzs_slice class = read_class(pattern, items);
+    return is_optional(items[class.size]) ? at : skip(pattern, class, false, at);
+}
+
 bool bzs_pattern_find(struct bzs_pattern *pattern, size_t offset) {
-    for (; offset <= (size_t)(pattern->end - pattern->begin); offset++) {
+    if (offset > (size_t)(pattern->end - pattern->begin))
+        return false;
+    for (const char *at = pattern->begin + offset;; at = pattern->from + 1) {
         pattern->capture_count = 0;
-        pattern->from = pattern->begin + offset;
+        pattern->from = pattern->is_anchored ? at : skip_to_candidate(pattern, at);
         pattern->to = match(pattern, pattern->items, pattern->from);
-        if (pattern->to != NULL || pattern->is_anchored)
+        if (pattern->to != NULL || pattern->is_anchored || pattern->from == pattern->end)
             return pattern->to != NULL;
     }
-    return false;
 }
 
 void bzs_pattern_push(const struct bzs_pattern *pattern, int index) {

@@ -206,8 +206,12 @@ static void add_quoted(luaL_Buffer *result, struct bzs_slice text) {
     luaL_addchar(result, '"');
     for (size_t i = 0; i < text.size; i++) {
         const char *escape = escapes[(unsigned char)text.data[i]];
-        bzs_lua_count_work(result->L, 1);
-        luaL_addlstring(result, escape != NULL ? escape : text.data + i, escape != NULL ? strlen(escape) : 1);
+        if (i % 64 == 0)
+            bzs_lua_count_work(result->L, 64);
+        if (escape != NULL)
+            luaL_addstring(result, escape);
+        else
+            luaL_addchar(result, text.data[i]);
     }
     luaL_addchar(result, '"');
 }

@@ -97,6 +97,8 @@ local function f() return unpack({1, 2, 3}) end return {f()}
 local function f(n) if n == 0 then return tostring(n) end return f(n - 1) end return f(100000)
 return tostring(')' --[==[ ) ]] ]==] .. [[ return type(1LL) \q ]]):upper() .. (0x10 + 1e+1) -- "
 return {('abc'):gsub('%w', {a = 1, b = false}), ('abc'):gsub('(b)()', string.rep), ('aaa'):gsub('a', 'b', 2)}
+local t = {} for n = 120, 260 do t[n - 119] = {(('x'):rep(n) .. ('1'):rep(n)):find('(%d+)1')} end return t
+local s = ('ab'):rep(200) .. ',c,' return {s:match('(.-),'), s:match('(.*),c'), s:find('[' .. s .. ']+'), ('%q'):format(s)}
 string.gsub('a', 'a', {a = {}})
 string.find('a', ('(a?)'):rep(33))
 """.strip().split("\n")
