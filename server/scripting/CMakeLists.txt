@@ -8,6 +8,7 @@ endif()
 # The interpreter.
 set(sources
     interpreter.c
+    number_text.c
     readonly_proxy.c
     values.c
     compile.c

@@ -1,13 +1,12 @@
 #include "scripting/values.h"
 
-#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/decimal.h"
-#include "base/floating.h"
 #include "scripting/interpreter.h"
+#include "scripting/number_text.h"
 
 enum { DEPTH_MAX = 1000, VALUE_WORK = 8, FORMAT_SIZE = 3 };
 
@@ -26,17 +25,9 @@ bool bzs_lua_push_field(lua_State *lua, int table, const char *name, int type) {
     return false;
 }
 
-/**
- * Pushes a number as text. It uses the C library, which rounds a tie to the even digit as Redis does. LuaJIT
- * rounds a tie up.
- */
 static void push_number_text(lua_State *lua, lua_Number number) {
     char text[BZS_DOUBLE_SIZE];
-    int64_t whole = bzs_lua_truncate(number);
-    if (fabs(number) < 1e14 && (lua_Number)whole == number && (whole != 0 || !signbit(number)))
-        lua_pushlstring(lua, text, bzs_format_integer(whole, text));
-    else
-        lua_pushlstring(lua, text, (size_t)snprintf(text, sizeof(text), "%.14g", number));
+    lua_pushlstring(lua, text, bzs_lua_number_text(number, BZS_LUA_PRECISION, text));
 }
 
 const char *bzs_lua_push_text_of(lua_State *lua, int index) {

@@ -8,8 +8,6 @@
 #ifndef BLITZDB_SERVER_JSON_H
 #define BLITZDB_SERVER_JSON_H
 
-#include <locale.h>
-
 #include "scripting/libraries/coding.h"
 
 /** The indexes in the array of settings. */
@@ -32,14 +30,6 @@ enum { BZS_JSON_OFF, BZS_JSON_ON, BZS_JSON_NULL };
 
 /** A table whose metatable has this field is an array, even if it is empty. */
 #define BZS_JSON_ARRAY_MARK "__is_cjson_array"
-
-/**
- * Switches this thread to the C locale, because an embedding program may have chosen another one. Returns the
- * previous locale for uselocale(). The C locale is a static object, so newlocale() cannot fail here.
- */
-static inline locale_t bzs_json_use_c_locale(void) {
-    return uselocale(newlocale(LC_ALL_MASK, "C", (locale_t)0));
-}
 
 /** Both functions convert the only argument on the stack, push the result and return 1. */
 int bzs_json_encode(lua_State *lua, const int settings[]);

@@ -1,10 +1,8 @@
 /* Implements cjson.encode(). Each function takes its value from the top of the Lua stack. */
 #include <math.h>
-#include <stdio.h>
 
-#include "base/decimal.h"
-#include "base/floating.h"
 #include "scripting/libraries/json.h"
+#include "scripting/number_text.h"
 
 struct encoder {
     lua_State *lua;
@@ -50,26 +48,13 @@ static void add_string(struct bzs_lua_buffer *out) {
     bzs_lua_buffer_byte(out, '"');
 }
 
-static size_t format_number(double number, int precision, char text_out[BZS_DOUBLE_SIZE]) {
-    if (!signbit(number) && number < 1e14 && number == (double)(int64_t)number) {
-        /* This is much faster than snprintf(). */
-        size_t size = bzs_format_integer((int64_t)number, text_out);
-        if (size <= (size_t)precision)
-            return size;
-    }
-    locale_t former = bzs_json_use_c_locale();
-    int size = snprintf(text_out, BZS_DOUBLE_SIZE, "%.*g", precision, number);
-    uselocale(former);
-    return (size_t)size;
-}
-
 static void add_number(struct encoder *encoder) {
     double number = lua_tonumber(encoder->lua, -1);
     int invalid = encoder->settings[BZS_JSON_ENCODE_INVALID];
     char text[BZS_DOUBLE_SIZE];
     if (isfinite(number))
         bzs_lua_buffer_add(&encoder->out, text,
-                           format_number(number, encoder->settings[BZS_JSON_PRECISION], text));
+                           bzs_lua_number_text(number, encoder->settings[BZS_JSON_PRECISION], text));
     else if (invalid == BZS_JSON_ON)
         add_word(&encoder->out, isnan(number) ? "nan" : number < 0 ? "-inf" : "inf");
     else if (invalid == BZS_JSON_NULL)
