@@ -11,6 +11,7 @@ set(sources
     number_text.c
     readonly_proxy.c
     values.c
+    sort.c
     compile.c
     standard/base.c
     standard/table.c

@@ -102,6 +102,13 @@ static void on_count(lua_State *lua, lua_Debug *where) {
     bzs_lua_count_work(lua, TICK_WORK);
 }
 
+bool bzs_lua_can_spare(lua_State *lua, size_t size) {
+    enum { BLOCK_BYTES_MAX = 1 << 30 }; /* Lua refuses blocks of about 2 GiB. */
+    const struct bzs_interpreter *interpreter = bzs_interpreter_of(lua);
+    const size_t budget = interpreter->run.memory_max / 4 * 3;
+    return size <= BLOCK_BYTES_MAX && size <= budget && !exceeds(interpreter, budget - size);
+}
+
 uint64_t bzs_lua_run_number(lua_State *lua) {
     return bzs_interpreter_of(lua)->run_number;
 }

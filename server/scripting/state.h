@@ -25,6 +25,10 @@ enum { BZS_LUA_VALUES_MAX = 8000 };
  */
 void bzs_lua_count_work(lua_State *lua, size_t work);
 
+/** Returns true if the script can allocate an optional block of this size and stay well within its memory
+ * limit. */
+bool bzs_lua_can_spare(lua_State *lua, size_t size);
+
 /** Returns a number that changes with each script. A library resets its settings when the number changes. */
 uint64_t bzs_lua_run_number(lua_State *lua);
 

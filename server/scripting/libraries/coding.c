@@ -1,7 +1,8 @@
 #include "scripting/libraries/coding.h"
 
 #include <limits.h>
-#include <stdlib.h>
+
+#include "scripting/sort.h"
 
 void bzs_lua_buffer_init(struct bzs_lua_buffer *out, lua_State *lua) {
     lua_pushnil(lua);
@@ -79,72 +80,50 @@ bool bzs_table_is_array(lua_State *lua, int *last_out, int *count_out) {
     return true;
 }
 
-/** The sort key for one table key. */
-struct bzs_sort_key {
-    enum { NUMBER, STRING, OTHER } rank;
-    int index; /**< The index in the Lua list of keys, which keeps `text` alive. */
-    double number;
-    const char *text;
-    size_t size;
-};
+/*
+ * An iterator keeps the keys alive. The Lua stack is the cheapest place for them, but nested tables share it,
+ * so the keys that do not fit go into a list. These are the offsets from the table's stack index.
+ */
+enum { OVERFLOW_LIST = 1, FIRST_KEY };
 
-static struct bzs_sort_key sort_key_of(lua_State *lua, int index) {
-    struct bzs_sort_key key = {.index = index, .text = ""};
-    int type = lua_type(lua, -1);
-    key.rank = type == LUA_TNUMBER ? NUMBER : type == LUA_TSTRING ? STRING : OTHER;
-    if (key.rank == STRING)
-        key.text = lua_tolstring(lua, -1, &key.size);
+/** Collects the keys of the table. The stack must have the room that bzs_coding_has_room() reserves. */
+static void collect_keys(struct bzs_table_iterator *iterator) {
+    lua_State *lua = iterator->lua;
+    const int table = iterator->table;
+    lua_pushnil(lua);
+    for (lua_pushnil(lua); lua_next(lua, table); iterator->count++) {
+        lua_copy(lua, -2, -1);
+        if (table + iterator->count < BZS_LUA_VALUES_MAX / 4) {
+            luaL_checkstack(lua, LUA_MINSTACK, "table keys");
+            iterator->stacked_count++;
+            continue;
+        }
+        bzs_lua_count_work(lua, 8);
+        if (iterator->count == iterator->stacked_count) {
+            lua_newtable(lua);
+            lua_replace(lua, table + OVERFLOW_LIST);
+        }
+        lua_rawseti(lua, table + OVERFLOW_LIST, iterator->count - iterator->stacked_count + 1);
+    }
+}
+
+static void push_key(const struct bzs_table_iterator *iterator, int position) {
+    if (position < iterator->stacked_count)
+        lua_pushvalue(iterator->lua, iterator->table + FIRST_KEY + position);
     else
-        key.number = key.rank == NUMBER ? lua_tonumber(lua, -1) : lua_toboolean(lua, -1);
-    return key;
-}
-
-static inline int compare_keys(const void *left, const void *right) {
-    const struct bzs_sort_key *a = left;
-    const struct bzs_sort_key *b = right;
-    if (a->rank != b->rank)
-        return a->rank < b->rank ? -1 : 1;
-    if (a->number != b->number)
-        return a->number < b->number ? -1 : 1;
-    if (a->text[0] != b->text[0]) /* Even an empty text has its terminating zero. */
-        return (unsigned char)a->text[0] - (unsigned char)b->text[0];
-    int order = memcmp(a->text, b->text, a->size < b->size ? a->size : b->size);
-    return order != 0 ? order : (a->size > b->size) - (a->size < b->size);
-}
-
-enum { FEW_KEYS_MAX = 16 };
-
-static void sort_keys(struct bzs_sort_key *keys, int count) {
-    if (count > FEW_KEYS_MAX) {
-        qsort(keys, (size_t)count, sizeof *keys, compare_keys);
-        return;
-    }
-    for (int i = 1; i < count; i++) {
-        const struct bzs_sort_key key = keys[i];
-        int at = i;
-        for (; at > 0 && compare_keys(&keys[at - 1], &key) > 0; at--)
-            keys[at] = keys[at - 1];
-        keys[at] = key;
-    }
+        lua_rawgeti(iterator->lua, iterator->table + OVERFLOW_LIST, position - iterator->stacked_count + 1);
 }
 
 void bzs_table_iterator_begin(struct bzs_table_iterator *iterator, lua_State *lua) {
-    int table = lua_gettop(lua);
-    int count = 0;
-    lua_createtable(lua, FEW_KEYS_MAX, 0);
-    for (lua_pushnil(lua); lua_next(lua, table); lua_pop(lua, 1)) {
-        bzs_lua_count_work(lua, 32); /* This count includes the key's share of the work of sorting. */
-        lua_pushvalue(lua, -2);
-        lua_rawseti(lua, table + 1, ++count);
+    *iterator = (struct bzs_table_iterator){.lua = lua, .table = lua_gettop(lua)};
+    collect_keys(iterator);
+    struct bzs_sort_key *keys = lua_newuserdata(lua, bzs_lua_sort_bytes((size_t)iterator->count));
+    for (int i = 0; i < iterator->count; i++) {
+        push_key(iterator, i);
+        bzs_lua_sort_pop_key(lua, i, &keys[i]);
     }
-    struct bzs_sort_key *sorted = lua_newuserdata(lua, (size_t)count * sizeof *sorted);
-    for (int i = 0; i < count; i++) {
-        lua_rawgeti(lua, table + 1, i + 1);
-        sorted[i] = sort_key_of(lua, i + 1);
-        lua_pop(lua, 1);
-    }
-    sort_keys(sorted, count);
-    *iterator = (struct bzs_table_iterator){.lua = lua, .sorted = sorted, .table = table, .count = count};
+    bzs_lua_sort(lua, keys, (size_t)iterator->count);
+    iterator->sorted = keys;
 }
 
 bool bzs_table_iterator_next(struct bzs_table_iterator *iterator) {
@@ -152,9 +131,9 @@ bool bzs_table_iterator_next(struct bzs_table_iterator *iterator) {
         lua_settop(iterator->lua, iterator->table);
         return false;
     }
-    int index = iterator->sorted[iterator->done++].index;
-    lua_rawgeti(iterator->lua, iterator->table + 1, index);
+    const int position = iterator->sorted[iterator->done++].position;
+    push_key(iterator, position);
     lua_rawget(iterator->lua, iterator->table);
-    lua_rawgeti(iterator->lua, iterator->table + 1, index);
+    push_key(iterator, position);
     return true;
 }

@@ -92,6 +92,7 @@ struct bzs_table_iterator {
     const struct bzs_sort_key *sorted;
     int table;
     int count;
+    int stacked_count; /**< The number of keys that are kept on the Lua stack. */
     int done;
 };
 

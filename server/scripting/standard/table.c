@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "scripting/sandbox.h"
+#include "scripting/sort.h"
 #include "scripting/standard/standard.h"
 
 static int table_insert(lua_State *lua) {
@@ -73,50 +74,49 @@ static int compare_counted(lua_State *lua) {
 }
 
 /**
- * Merge-sorts the `count` numbers in `from`, and uses `to` as scratch space of the same size. Returns
- * whichever of the two arrays holds the result.
+ * Moves the elements of the table at index 1 into the order of their sorted keys, one cycle of the
+ * permutation at a time. It counts no work, because a script that stopped here would lose an element of a
+ * function library's table.
  */
-static lua_Number *merge_sort(lua_State *lua, lua_Number *from, lua_Number *to, size_t count) {
-    for (size_t width = 1; width < count; width *= 2) {
-        bzs_lua_count_work(lua, count);
-        for (size_t out = 0; out < count;) {
-            const size_t middle = out + width < count ? out + width : count;
-            const size_t end = middle + width < count ? middle + width : count;
-            for (size_t left = out, right = middle; out < end; out++)
-                to[out] = right == end || (left < middle && from[left] <= from[right]) ? from[left++]
-                                                                                       : from[right++];
+static void permute(lua_State *lua, struct bzs_sort_key *keys, int length) {
+    for (int first = 1; first <= length; first++) {
+        if (keys[first - 1].position == first)
+            continue;
+        lua_rawgeti(lua, 1, first);
+        for (int to = first, from = 0; from != first; to = from) {
+            from = keys[to - 1].position;
+            keys[to - 1].position = to;
+            if (from != first)
+                lua_rawgeti(lua, 1, from);
+            lua_rawseti(lua, 1, to);
         }
-        lua_Number *merged = to;
-        to = from;
-        from = merged;
     }
-    return from;
 }
 
 /**
- * Sorts the table at index 1 by way of a C array, if the table holds only numbers. Returns false for any
- * other table and for a very long one. It also returns false if there is a NaN or a negative zero, because
- * their final positions would depend on the sorting algorithm.
+ * Sorts the table at index 1 by way of a C array, if the table holds only numbers or only strings. Returns
+ * false for any other table, and if the array would take too much memory. It also returns false if there is a
+ * NaN or a negative zero, because their final positions would depend on the sorting algorithm.
  */
-static bool sort_numbers(lua_State *lua, size_t length) {
-    enum { LENGTH_MAX = 32768 }; /* This limits the extra memory, and the time between two ticks. */
+static bool sort_in_array(lua_State *lua, size_t length) {
+    const size_t bytes = bzs_lua_sort_bytes(length);
     lua_rawgeti(lua, 1, 1);
-    if (length > LENGTH_MAX || lua_type(lua, -1) != LUA_TNUMBER)
+    const int type = lua_type(lua, -1);
+    if ((type != LUA_TNUMBER && type != LUA_TSTRING) || !bzs_lua_can_spare(lua, bytes))
         return false;
-    lua_Number *numbers = lua_newuserdata(lua, 2 * length * sizeof(*numbers));
-    bzs_lua_count_work(lua, 4 * length);
-    for (size_t i = 0; i < length; i++) {
-        lua_rawgeti(lua, 1, (int)i + 1);
-        numbers[i] = lua_type(lua, -1) == LUA_TNUMBER ? lua_tonumber(lua, -1) : (lua_Number)NAN;
-        if (isnan(numbers[i]) || (numbers[i] == 0 && signbit(numbers[i])))
+    struct bzs_sort_key *keys = lua_newuserdata(lua, bytes);
+    for (int i = 0; i < (int)length; i++) {
+        if (i % 64 == 0)
+            bzs_lua_count_work(lua, 256);
+        lua_rawgeti(lua, 1, i + 1);
+        if (bzs_lua_sort_pop_key(lua, i + 1, &keys[i]) != type)
             return false;
-        lua_pop(lua, 1);
+        if (type == LUA_TNUMBER &&
+            (isnan(keys[i].number) || (keys[i].number == 0 && signbit(keys[i].number))))
+            return false;
     }
-    const lua_Number *sorted = merge_sort(lua, numbers, numbers + length, length);
-    for (size_t i = 0; i < length; i++) {
-        lua_pushnumber(lua, sorted[i]);
-        lua_rawseti(lua, 1, (int)i + 1);
-    }
+    bzs_lua_sort(lua, keys, length);
+    permute(lua, keys, (int)length);
     return true;
 }
 
@@ -130,7 +130,7 @@ static int table_sort(lua_State *lua) {
     luaL_checktype(lua, 1, LUA_TTABLE);
     size_t length = lua_objlen(lua, 1);
     lua_settop(lua, 2);
-    if (lua_isnil(lua, 2) && sort_numbers(lua, length))
+    if (lua_isnil(lua, 2) && sort_in_array(lua, length))
         return 0;
     lua_settop(lua, 2);
     if (!lua_isnil(lua, 2))

@@ -57,6 +57,35 @@ def case_numbers_are_sorted(_, client):
     expect_error(client.ask("EVAL", "table.sort({2, 1, '3'})", 0), "attempt to compare")
 
 
+def case_long_tables_are_sorted(_, client):
+    """Many values differ only in their last bits. With the small limit, the sort has no room for its array."""
+    script = """local ours, reference = {}, {}
+    for i = 1, ARGV[1] do ours[i] = %s reference[i] = ours[i] end
+    table.sort(ours)
+    table.sort(reference, function(a, b) return a < b end)
+    for i = 1, ARGV[1] do if ours[i] ~= reference[i] then return i end end return 'same'"""
+    values = ("(2^52 + math.random(99)) * (-1)^i", "('p'):rep(70) .. math.random(99)",
+              r"'user:' .. ('\0'):rep(math.random(0, 9)) .. string.char(math.random(126, 129)):rep(i % 3)")
+    for limit, length in (("64mb", 7), ("64mb", 3000), ("1mb", 30000)):
+        expect(client.ask("CONFIG", "SET", "script-memory-limit", limit) == b"OK", "the limit is set")
+        for value in values:
+            reply = client.ask("EVAL", script % value, 0, length)
+            expect(reply == b"same", "%d times %s: %r" % (length, value, reply))
+
+
+def case_many_keys_are_encoded_in_order(_, client):
+    """The keys of these tables do not all fit on the Lua stack."""
+    script = """local inner = 0
+    for level = 1, ARGV[1] do
+        inner = {key = inner}
+        for i = 1, ARGV[2] do inner['key' .. i] = i end
+    end return cjson.encode(inner)"""
+    for depth, width in ((2, 9000), (1000, 10)):
+        tail = "".join(',"key%s":%s' % (i, i) for i in sorted(map(str, range(1, width + 1)))) + "}"
+        reply = client.ask("EVAL", script, 0, depth, width)
+        expect(reply == ('{"key":' * depth + "0" + tail * depth).encode(), "%.200r" % reply)
+
+
 def case_freed_blocks_are_reused(_, client):
     """The garbage has every small size, and is several times as large as the free lists may become."""
     script = """local kept = {}
