@@ -86,6 +86,23 @@ __attribute__((noinline)) void bzd_log_signal(struct bzd_log *log) {
 
 /* ---- Appending ---- */
 
+/**
+ * Grows a buffer of which most is only promised, and copies just its records. realloc() would copy the
+ * promised room too, and a long transaction would pay that again after each write to the file.
+ */
+static __attribute__((cold)) blitzdb_status grow_sparse(struct bzd_buffer *buffer, size_t extra) {
+    const size_t needed = buffer->size + extra;
+    const size_t capacity = needed > 2 * buffer->capacity ? needed : 2 * buffer->capacity;
+    uint8_t *data = bzd_alloc(buffer->env, capacity);
+    if (data == NULL)
+        return BLITZDB_NO_MEMORY;
+    memcpy(data, buffer->data, buffer->size);
+    bzd_free(buffer->env, buffer->data);
+    buffer->data = data;
+    buffer->capacity = capacity;
+    return BLITZDB_OK;
+}
+
 /** Makes room for so many bytes beside what is promised. Mutex held. */
 static blitzdb_status make_room(struct bzd_log *log, size_t size) {
     size_t wanted = log->promised + size;
@@ -93,6 +110,9 @@ static blitzdb_status make_room(struct bzd_log *log, size_t size) {
         return BLITZDB_LOG_FAILED;
     if (log->collecting.size + wanted > BZD_WAL_PAYLOAD_MAX)
         return BLITZDB_NO_MEMORY; /* others have filled the group: there is room in the next one */
+    if (log->collecting.size + wanted > log->collecting.capacity &&
+        log->collecting.size < log->collecting.capacity / 2)
+        return grow_sparse(&log->collecting, wanted);
     return bzd_buffer_reserve(&log->collecting, wanted);
 }
 

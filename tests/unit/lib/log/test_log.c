@@ -310,3 +310,26 @@ Test(log, restart_clears_a_failure) {
     cr_assert_eq(bzd_log_admit(&tested), BLITZDB_OK);
     cr_assert_eq(bzd_log_sync(&tested, append(3)), BLITZDB_OK);
 }
+
+static void *refuse_realloc(void *user, void *memory, size_t size) {
+    (void)user, (void)memory, (void)size;
+    return NULL;
+}
+
+/* A promise grows without realloc(), which would copy the unused room. The collected records are kept. */
+Test(log, promised_room_is_not_copied) {
+    enum { PROMISE_BYTES = 100000 };
+    const uint64_t position = append(10);
+    blitzdb_env without_realloc = *env;
+    without_realloc.realloc = refuse_realloc;
+    cr_assert_eq(bzd_log_promise(&tested, PROMISE_BYTES), BLITZDB_OK);
+
+    tested.collecting.env = &without_realloc;
+    const blitzdb_status status = bzd_log_promise(&tested, 1);
+    tested.collecting.env = env;
+
+    cr_assert_eq(status, BLITZDB_OK);
+    bzd_log_withdraw(&tested, PROMISE_BYTES + 1);
+    cr_assert_eq(bzd_log_write_out(&tested, position), BLITZDB_OK);
+    cr_assert_eq(records_on_disk(), 1);
+}
