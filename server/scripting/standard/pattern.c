@@ -63,7 +63,7 @@ static inline bool matches_class(struct bzs_pattern *pattern, struct bzs_slice c
 
 /** Returns the first position from `at` up to `end` where the result of matching the class is not `matches`.
  */
-static const char *skip_in_piece(struct bzs_slice class, bool matches, const char *at, const char *end) {
+static const char *skip_until(struct bzs_slice class, bool matches, const char *at, const char *end) {
     if (class.size > 2)
         while (at < end && is_in_set(class, (unsigned char)*at) == matches)
             at++;
@@ -78,15 +78,15 @@ static const char *skip_in_piece(struct bzs_slice class, bool matches, const cha
     return at;
 }
 
-/** Skips the bytes that a class matches, or those that it does not match. It counts the steps in pieces. */
+/** Skips the bytes that a class matches, or those that it does not match. It counts the steps in chunks. */
 static const char *skip(struct bzs_pattern *pattern, struct bzs_slice class, bool matches, const char *at) {
-    enum { PIECE_BYTES = 128 };
-    const ptrdiff_t piece = class.size < PIECE_BYTES ? PIECE_BYTES : 1;
+    enum { CHUNK_BYTES = 128 };
+    const ptrdiff_t chunk = class.size < CHUNK_BYTES ? CHUNK_BYTES : 1;
     for (;;) {
         const char *from = at;
-        at = skip_in_piece(class, matches, at, pattern->end - at > piece ? at + piece : pattern->end);
+        at = skip_until(class, matches, at, pattern->end - at > chunk ? at + chunk : pattern->end);
         step(pattern, class.size + class.size * (size_t)(at - from) / 4);
-        if (at - from < piece)
+        if (at - from < chunk)
             return at;
     }
 }
