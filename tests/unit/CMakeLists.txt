@@ -231,7 +231,8 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/session/multi blitzdb_server_core)
     blitzdb_add_unit_test(server/session/login blitzdb_server_core)
     blitzdb_add_unit_test(server/session/modes blitzdb_server_core)
-    blitzdb_add_unit_test(server/session/execution blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
+    blitzdb_add_unit_test(server/session/execution blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
+                          -Wl,--wrap=clock_gettime,--wrap=blitzdb_section_pause)
     blitzdb_add_unit_test(server/settings/config_files blitzdb_server_core)
     blitzdb_add_unit_test(server/settings/config_memory blitzdb_server_core
                           -Wl,--wrap=strdup,--wrap=asprintf,--wrap=__asprintf_chk)

@@ -129,9 +129,17 @@ static void abort_if_overdue(struct bzs_execution *execution) {
         execution->run.now_ns / 1000000 >= bzs_script_deadline_ms(server, execution->run.begin_ns / 1000000);
 }
 
+/**
+ * A slice after an expensive pause is measured in processor time. On a busy machine, undoing the pause could
+ * otherwise take the whole slice, and the run would exchange all its keys for every command.
+ */
 static void begin_slice(struct bzs_execution *execution) {
-    execution->run.now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
-    execution->run.due_ns = execution->run.now_ns + SLICE_NS + PAUSE_SHARE * execution->run.pausing_ns;
+    struct bzs_execution_run *run = &execution->run;
+    const int64_t slice_ns = SLICE_NS + PAUSE_SHARE * run->pausing_ns;
+    const bool is_metered = !run->is_paused && run->pausing_ns > SLICE_NS;
+    run->now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    run->due_ns = run->now_ns + slice_ns;
+    run->due_cpu_ns = is_metered ? bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID) + slice_ns : 0;
 }
 
 /** Pauses the section and measures the cost in CPU time, because elapsed time would include other threads. */
@@ -172,7 +180,7 @@ enum bzs_script_action bzs_execution_yield(struct bzs_execution *execution) {
  */
 enum bzs_script_action bzs_execution_yield_if_long(struct bzs_execution *execution) {
     struct bzs_execution_run *run = &execution->run;
-    if (run->is_long)
+    if (run->is_long && run->due_cpu_ns == 0)
         return bzs_execution_yield(execution);
     const int64_t cpu_ns = bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID);
     if (run->due_cpu_ns == 0)
@@ -241,9 +249,10 @@ blitzdb_status bzs_execution_add_keys(struct bzs_execution *execution, const str
     /* Commands must agree with the library about which times have passed. A replay has its own time. */
     if (status == BLITZDB_OK && execution->worker.replay_ms == 0)
         execution->worker.now_ms = blitzdb_section_time(run->section);
-    if (run->is_paused)
+    if (run->is_paused) {
+        run->is_paused = false;
         begin_slice(execution);
-    run->is_paused = false;
+    }
     return status;
 }
 

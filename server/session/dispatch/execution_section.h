@@ -73,9 +73,9 @@ struct bzs_execution {
         blitzdb_status log_status; /**< the WAL failure that forbids writes, or UNSUPPORTED on a follower */
         int64_t begin_ns, now_ns;  /**< the first and the latest reading of the clock */
         int64_t due_ns;            /**< when the run must next yield */
-        int64_t due_cpu_ns;        /**< the thread's processor time at which the run is long, or 0 */
-        int64_t pausing_ns;        /**< the processor time that the last pause took */
-        size_t written_bytes;      /**< an estimate of the memory that the writes take */
+        int64_t due_cpu_ns;   /**< the thread's processor time before which the run does not yield, or 0 */
+        int64_t pausing_ns;   /**< the processor time that the last pause took */
+        size_t written_bytes; /**< an estimate of the memory that the writes take */
         bool is_paused, is_long, wrote;
         bool wrote_unnoted;   /**< Some written keys were not noted for blocked clients. */
         bool wrote_untracked; /**< The script wrote while no client used tracking. */

@@ -1,5 +1,6 @@
 /**
- * Tests script execution without memory, with a script written in C. The integration tests cover the rest.
+ * Tests script execution without memory and on an overloaded machine, with scripts written in C. The
+ * integration tests cover the rest.
  */
 #include <semaphore.h>
 
@@ -21,6 +22,8 @@ static bool has_gone(const struct bzs_session *session) {
     (void)session;
     return false;
 }
+
+static const struct bzs_worker_owner owner = {.wake = wake, .has_gone = has_gone};
 
 /** This script uses many keys, publishes a message, takes long, and returns the reply of its INCR. */
 static void run_script(struct bzs_call *call) {
@@ -53,7 +56,6 @@ static bool run_with(struct talk *talk, const char *name, int allocations) {
 }
 
 static bool check_with(int allocations, bool is_queued) {
-    static const struct bzs_worker_owner owner = {.wake = wake, .has_gone = has_gone};
     struct talk talk;
     open_worker();
     worker.owner = &owner;
@@ -85,4 +87,68 @@ Test(execution, happens_once_or_is_refused_without_memory) {
     for (int is_queued = 0; is_queued < 2; is_queued++)
         for (int allocations = 0; !check_with(allocations, is_queued); allocations++)
             continue;
+}
+
+/* ---- An overloaded machine, on which a command takes 0.1 ms of processor time and 1 s by the clock ---- */
+
+enum { COMMANDS = 200, COMMAND_NS = 100000, PAUSE_NS = 1000000 };
+
+static _Thread_local long cpu_ns, delay_s;
+static unsigned pauses;
+
+int __real_clock_gettime(clockid_t clock, struct timespec *time_out);
+int __wrap_clock_gettime(clockid_t clock, struct timespec *time_out);
+blitzdb_status __real_blitzdb_section_pause(blitzdb_section *section);
+blitzdb_status __wrap_blitzdb_section_pause(blitzdb_section *section);
+
+int __wrap_clock_gettime(clockid_t clock, struct timespec *time_out) {
+    int result = __real_clock_gettime(clock, time_out);
+    if (clock == CLOCK_THREAD_CPUTIME_ID)
+        *time_out = (struct timespec){.tv_nsec = cpu_ns};
+    else if (clock == CLOCK_MONOTONIC)
+        time_out->tv_sec += delay_s;
+    return result;
+}
+
+blitzdb_status __wrap_blitzdb_section_pause(blitzdb_section *section) {
+    pauses++;
+    cpu_ns += PAUSE_NS;
+    return __real_blitzdb_section_pause(section);
+}
+
+static void run_starved_script(struct bzs_call *call) {
+    static const struct bzs_slice incr[] = {{"incr", 4}, {"n", 1}};
+    struct bzs_slice answer;
+    struct bzs_execution *execution = bzs_execution_begin(call, 0);
+    if (bzs_execution_yield(execution) != BZS_SCRIPT_CONTINUE)
+        return;
+    for (int i = 0; i < COMMANDS; i++) {
+        (void)bzs_execution_call(execution, incr, 2, &answer);
+        cpu_ns += COMMAND_NS;
+        delay_s++;
+        (void)bzs_execution_tick(execution);
+    }
+    delay_s = 0;
+    bzs_reply_raw(call->reply, answer.data, answer.size);
+}
+
+/* A script still pauses, but works four times as long as an expensive pause takes before the next one. */
+Test(execution, makes_progress_between_expensive_pauses) {
+    static const struct bzs_command family[] = {
+        {.name = "starved", .handler = run_starved_script, .arity = 1, .traits = BZS_RUNS_SCRIPT},
+        {.name = NULL}};
+    struct talk talk;
+    bzs_families_declare();
+    cr_assert(bzs_command_add_table(family));
+    sem_init(&is_back, 0, 0);
+    open_worker();
+    worker.owner = &owner;
+    begin_talk(&talk);
+
+    (void)run_with(&talk, "STARVED", -1);
+
+    cr_assert_not_null(strstr(ask(&talk, "GET n"), "$3\r\n200"));
+    cr_assert(pauses >= 4 && pauses <= 8, "%u pauses", pauses);
+    end_talk(&talk);
+    close_worker();
 }
