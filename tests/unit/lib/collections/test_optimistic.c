@@ -3,6 +3,7 @@
 
 #include "collection_fixture.h"
 #include "rng.h"
+#include "table/table_lookup.h"
 
 TestSuite(optimistic, .init = fixture_open, .fini = fixture_close, .timeout = 120);
 
@@ -380,4 +381,32 @@ Test(optimistic, a_move_is_whole_or_gone) {
     cr_assert(moved > 20 && moved < 60);
     cr_assert_eq(strtoul(part(db, "a", (blitzdb_range){.limit = 1}), NULL, 10), 300 + moved);
     cr_assert_eq(strtoul(part(db, "b", (blitzdb_range){.offset = 299 + moved}), NULL, 10), 299 + moved);
+}
+
+static size_t overflow_searches;
+
+__typeof__(bzd_table_find_in_overflow) __real_bzd_table_find_in_overflow, __wrap_bzd_table_find_in_overflow;
+
+bzd_ref __wrap_bzd_table_find_in_overflow(const struct bzd_table *table, uint32_t index, uint64_t hash,
+                                          struct bzd_slice key, const uint8_t **block_out) {
+    overflow_searches++;
+    return __real_bzd_table_find_in_overflow(table, index, hash, key, block_out);
+}
+
+/* The tables have shrunk, so their overflow chains are long while the keys return. */
+Test(optimistic, restores_deleted_keys_without_searching_for_them) {
+    enum { COUNT = 10000 };
+    for (uint32_t key = 0; key < COUNT; key++)
+        OK(blitzdb_set(db, &key, sizeof key, T("value")));
+    OK(begin());
+    OK(blitzdb_section_add_keys(section, NULL, 0));
+    for (uint32_t key = 0; key < COUNT; key++)
+        OK(blitzdb_del(inside, &key, sizeof key));
+    overflow_searches = 0;
+
+    OK(blitzdb_section_rollback(section));
+
+    cr_assert_lt(overflow_searches, COUNT / 2, "%zu searches", overflow_searches);
+    for (uint32_t key = 0; key < COUNT; key++)
+        OK(blitzdb_del(db, &key, sizeof key));
 }
