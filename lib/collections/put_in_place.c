@@ -70,7 +70,7 @@ static blitzdb_status begin_replacement(struct bzd_editing *editing, const struc
     if (blob->is_old) {
         if (old_size != BZD_BLOB_MARK)
             return apply_with_undo(editing, edit, found);
-        memcpy(blob->stub, bzd_page_body(place->page, place->index), BZD_STUB_SIZE);
+        memcpy(blob->stub, place->body, BZD_STUB_SIZE);
         bzd_heap_retain(place->heap, bzd_stub_ref(blob->stub));
         status = bzd_type_hash.apply(tree, edit, found);
     } else if (new_size != BZD_BLOB_MARK) {

@@ -174,12 +174,16 @@ static inline unsigned bzd_body_size(uint8_t size) {
     return size == BZD_BLOB_MARK ? BZD_STUB_SIZE : size;
 }
 
-/** Applies bzd_body_size() to each of the eight size bytes in a word. */
-static inline uint64_t bzd_body_sizes(uint64_t sizes) {
+/** Maps each of the eight size bytes in a word to 1 if it marks a blob, and to 0 otherwise. */
+static inline uint64_t bzd_blob_marks(uint64_t sizes) {
     const uint64_t ones = UINT64_C(0x0101010101010101);
     /* The addition carries into the highest bit of a byte only if its other seven bits are set. */
-    const uint64_t marks = (((sizes & 0x7F * ones) + ones) & sizes) >> 7 & ones;
-    return sizes - marks * (BZD_BLOB_MARK - BZD_STUB_SIZE);
+    return (((sizes & 0x7F * ones) + ones) & sizes) >> 7 & ones;
+}
+
+/** Applies bzd_body_size() to each of the eight size bytes in a word. */
+static inline uint64_t bzd_body_sizes(uint64_t sizes) {
+    return sizes - bzd_blob_marks(sizes) * (BZD_BLOB_MARK - BZD_STUB_SIZE);
 }
 
 static inline bzd_ref bzd_stub_ref(const uint8_t *stub) {

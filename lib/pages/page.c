@@ -55,15 +55,20 @@ static inline size_t masked_sum_of(const uint8_t *sizes, unsigned count) {
 #endif
 }
 
+/** Loads from 1 to 8 size bytes of a page. The last of them must not be the first byte of the page. */
+static inline uint64_t load_last_sizes(const uint8_t *sizes, unsigned count) {
+    /* This word may begin in the page's head, but not in its reference count, which other threads change. */
+    return bzd_load_u64(sizes + count - 8) >> 8 * (8 - count);
+}
+
 /** Returns the sum of bzd_body_size() over `count` size bytes of a page. */
-static __attribute__((noinline)) size_t sum_of_bodies(const uint8_t *sizes, unsigned count) {
+static size_t sum_of_bodies(const uint8_t *sizes, unsigned count) {
     uint64_t sums = 0;
     if (count < 2)
         return count == 0 ? 0 : bzd_body_size(*sizes);
     for (; count > 8; count -= 8, sizes += 8)
         sums += in_pairs(bzd_body_sizes(bzd_load_u64(sizes)));
-    /* This word may begin in the page's head, but not in its reference count, which other threads change. */
-    sums += in_pairs(bzd_body_sizes(bzd_load_u64(sizes + count - 8) >> 8 * (8 - count)));
+    sums += in_pairs(bzd_body_sizes(load_last_sizes(sizes, count)));
     return (size_t)(sums * UINT64_C(0x0001000100010001) >> 48);
 }
 
@@ -84,12 +89,12 @@ void bzd_page_prefetch(const struct bzd_page *page) {
         bzd_prefetch(page->bytes + at);
 }
 
-uint64_t bzd_page_bytes_with(const struct bzd_page *page, unsigned index, unsigned count) {
+uint64_t bzd_page_bytes_with(const struct bzd_page *page, unsigned index, const uint8_t *body,
+                             unsigned count) {
     uint64_t bytes = page->block_size;
-    if ((page->head.flags & BZD_HAS_BLOBS) == 0 || count == 0)
+    if ((page->head.flags & BZD_HAS_BLOBS) == 0)
         return bytes;
     const uint8_t *sizes = bzd_page_sizes(page);
-    const uint8_t *body = bzd_page_bodies(page) + sum_of_bodies(sizes, index);
     for (unsigned i = index; i < index + count; body += bzd_body_size(sizes[i++]))
         if (sizes[i] == BZD_BLOB_MARK)
             bytes += bzd_arena_block_size(sizeof(struct bzd_head) + bzd_stub_size(body));
@@ -97,13 +102,15 @@ uint64_t bzd_page_bytes_with(const struct bzd_page *page, unsigned index, unsign
 }
 
 unsigned bzd_page_count_blobs(const struct bzd_page *page) {
-    /*
-     * A blob has the size byte 255, but only a stub as its body. So the sum of the size bytes exceeds the
-     * size of the bodies by a fixed amount for each blob.
-     */
-    const size_t bodies = (size_t)(page->bytes + page->head.size - bzd_page_bodies(page));
-    return (unsigned)(sum_of(bzd_page_sizes(page), page->head.count) - bodies) /
-           (BZD_BLOB_MARK - BZD_STUB_SIZE);
+    const uint8_t *sizes = bzd_page_sizes(page);
+    unsigned count = page->head.count;
+    uint64_t marks = 0;
+    if (count == 1)
+        return *sizes == BZD_BLOB_MARK;
+    for (; count > 8; count -= 8, sizes += 8)
+        marks += bzd_blob_marks(bzd_load_u64(sizes));
+    marks += bzd_blob_marks(load_last_sizes(sizes, count));
+    return (unsigned)(marks * UINT64_C(0x0101010101010101) >> 56);
 }
 
 __attribute__((cold)) bool bzd_page_shares_blob(const struct bzd_heap *heap, const uint8_t *stub) {
@@ -189,14 +196,16 @@ bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_c
  * keeps its block if the page grows, if it leaves little of the block unused, or if no smaller block is
  * available. So a queue that grows and shrinks by a few items does not move.
  */
-static inline struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, struct bzd_page *page,
-                                         size_t size, size_t spare_max) {
+static inline struct bzd_page *block_for(const struct bzd_page_change *change, size_t size) {
     enum { SLACK = 64 };
+    struct bzd_page *page = change->page;
+    const size_t spare_max = change->spare_max;
     bool fits = HEAD_SIZE + size <= page->block_size;
     if (fits && (size > page->head.size ||
                  page->block_size - HEAD_SIZE - size <= SLACK + page->block_size / 8u + spare_max))
         return page;
-    struct bzd_page *other = allocate(home, ((HEAD_SIZE + size + spare_max) & ~spare_max) - HEAD_SIZE, ref);
+    struct bzd_page *other =
+        allocate(change->home, ((HEAD_SIZE + size + spare_max) & ~spare_max) - HEAD_SIZE, change->ref);
     return other == NULL && fits ? page : other;
 }
 
@@ -206,14 +215,13 @@ static inline void move_bytes(uint8_t *to, const uint8_t *from, size_t size) {
 }
 
 /** Removes some items, and puts at most one new item in their place. Returns false if there is no memory. */
-static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned removed,
-                     const struct bzd_cell *cell, size_t spare_max) {
-    const bzd_ref old_ref = *ref;
-    struct bzd_page *old = bzd_heap_at(home.heap, old_ref);
+static bool exchange(struct bzd_page_change *change, unsigned removed, const struct bzd_cell *cell) {
+    const bzd_ref old_ref = *change->ref;
+    const struct bzd_page *old = change->page;
+    const unsigned index = change->index;
     const unsigned flags = old->head.flags, count = old->head.count, added = cell != NULL;
     const size_t tags = index_size(flags) - 1;
-    const uint8_t *from = old->bytes, *sizes = from + count * tags;
-    const uint8_t *body = bzd_page_body(old, index);
+    const uint8_t *from = old->bytes, *sizes = from + count * tags, *body = change->body;
     const uint8_t *rest = removed == 1   ? body + bzd_body_size(sizes[index])
                           : removed == 0 ? body
                                          : bzd_page_body(old, index + removed);
@@ -228,11 +236,11 @@ static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigne
     const size_t rest_size = (size_t)(from + old->head.size - rest), size = rest_at + rest_size;
     if (tags > 0) /* A search by hash has brought little of the page into the cache. */
         bzd_page_prefetch(old);
-    struct bzd_page *page = block_for(home, ref, old, size, spare_max);
+    struct bzd_page *page = block_for(change, size);
     if (page == NULL)
         return false;
     if ((flags & BZD_HAS_BLOBS) != 0)
-        bzd_heap_release_blobs(home.heap, sizes + index, removed, body);
+        bzd_heap_release_blobs(change->home.heap, sizes + index, removed, body);
     uint8_t *to = page->bytes;
     move_bytes(to, from, index);
     if (added > removed) { /* The last range has to move first. */
@@ -248,7 +256,9 @@ static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigne
     if (cell != NULL)
         write_cell(page, index, at, cell);
     if (page != old)
-        bzd_heap_free(home.heap, old_ref, old->block_size);
+        bzd_heap_free(change->home.heap, old_ref, old->block_size);
+    change->page = page;
+    change->body = to + at;
     return true;
 }
 
@@ -274,23 +284,6 @@ bool bzd_item_assemble(struct bzd_home home, const struct bzd_item *item, uint8_
     return true;
 }
 
-blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const struct bzd_item *item,
-                                    bzd_ref *ref_out) {
-    uint8_t body[BZD_BLOB_MARK];
-    struct bzd_cell cell;
-    if (!bzd_item_assemble(home, item, body, &cell))
-        return BLITZDB_NO_MEMORY;
-    const size_t size = index_size(flags) + bzd_body_size(cell.size);
-    struct bzd_page *page = allocate(home, size + item->room, ref_out);
-    if (page == NULL) {
-        bzd_heap_release_blobs(home.heap, &cell.size, 1, body);
-        return BLITZDB_NO_MEMORY;
-    }
-    write_head(page, flags | (item->deadline_ms != 0 ? BZD_HAS_DEADLINES : 0), 1, size);
-    write_cell(page, 0, index_size(flags), &cell);
-    return BLITZDB_OK;
-}
-
 size_t bzd_item_weight(const struct bzd_item *item, unsigned flags, size_t blob_weight) {
     const size_t size = bzd_item_size_byte(item);
     return index_size(flags) + (size < BZD_BLOB_MARK ? size : BZD_STUB_SIZE + blob_weight);
@@ -304,7 +297,7 @@ bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bz
         flags |= items[i].deadline_ms != 0 ? BZD_HAS_DEADLINES : 0u;
     }
     bzd_ref ref;
-    struct bzd_page *page = allocate(home, size, &ref);
+    struct bzd_page *page = allocate(home, size + items->room, &ref);
     if (page == NULL)
         return 0;
     write_head(page, flags, count, size);
@@ -322,14 +315,12 @@ bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bz
 }
 
 /**
- * Writes a new item over the blob of the item at `index`. Returns false, and changes nothing, if the blob is
+ * Writes a new item over the blob of a stub. Returns false, and changes nothing, if the blob is
  * shared or an alias, if the new item needs a block of another size, or if one of its parts points into the
  * blob.
  */
-static bool overwrite_blob(struct bzd_heap *heap, struct bzd_page *page, unsigned index,
-                           const struct bzd_item *item) {
+static bool overwrite_blob(struct bzd_heap *heap, uint8_t *stub, const struct bzd_item *item) {
     const size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;
-    uint8_t *stub = page->bytes + (bzd_page_body(page, index) - page->bytes);
     struct bzd_head *blob = bzd_heap_head(heap, bzd_stub_ref(stub));
     const size_t block_size = bzd_arena_block_size(sizeof *blob + bzd_stub_size(stub));
     if (size < BZD_BLOB_MARK || bzd_arena_block_size(sizeof *blob + size) != block_size || blob->flags != 0 ||
@@ -343,30 +334,27 @@ static bool overwrite_blob(struct bzd_heap *heap, struct bzd_page *page, unsigne
     return true;
 }
 
-blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, bool replaces,
-                            const struct bzd_item *item, size_t spare_max) {
+blitzdb_status bzd_page_put(struct bzd_page_change *change, bool replaces, const struct bzd_item *item) {
     uint8_t body[BZD_BLOB_MARK];
     struct bzd_cell cell;
-    struct bzd_page *page = bzd_heap_at(home.heap, *ref);
-    if (replaces && bzd_page_sizes(page)[index] == BZD_BLOB_MARK && item->deadline_ms == 0 &&
-        overwrite_blob(home.heap, page, index, item))
+    struct bzd_heap *heap = change->home.heap;
+    const int old_size = replaces ? bzd_page_sizes(change->page)[change->index] : -1;
+    if (old_size == BZD_BLOB_MARK && item->deadline_ms == 0 && overwrite_blob(heap, change->body, item))
         return BLITZDB_OK;
     if (item->stub != NULL)
         cell = (struct bzd_cell){memcpy(body, item->stub, BZD_STUB_SIZE), BZD_BLOB_MARK, (uint8_t)item->hash};
-    else if (!bzd_item_assemble(home, item, body, &cell))
+    else if (!bzd_item_assemble(change->home, item, body, &cell))
         return BLITZDB_NO_MEMORY;
-    if (replaces && cell.size != BZD_BLOB_MARK && cell.size == bzd_page_sizes(page)[index]) {
-        bzd_copy_short(page->bytes + (bzd_page_body(page, index) - page->bytes), body, cell.size);
-    } else if (replaces && cell.size == bzd_page_sizes(page)[index]) {
-        uint8_t *stub = page->bytes + (bzd_page_body(page, index) - page->bytes);
-        bzd_heap_release_blobs(home.heap, &cell.size, 1, stub);
-        memcpy(stub, body, BZD_STUB_SIZE);
-    } else if (!exchange(home, ref, index, replaces, &cell, spare_max)) {
-        bzd_heap_release_blobs(home.heap, &cell.size, 1, body);
+    if (cell.size == old_size) {
+        if (old_size == BZD_BLOB_MARK)
+            bzd_heap_release_blobs(heap, &cell.size, 1, change->body);
+        bzd_copy_short(change->body, body, bzd_body_size(cell.size));
+    } else if (!exchange(change, replaces, &cell)) {
+        bzd_heap_release_blobs(heap, &cell.size, 1, body);
         return BLITZDB_NO_MEMORY;
     }
     if (item->deadline_ms != 0)
-        bzd_heap_head(home.heap, *ref)->flags |= BZD_HAS_DEADLINES;
+        change->page->head.flags |= BZD_HAS_DEADLINES;
     return BLITZDB_OK;
 }
 
@@ -392,17 +380,16 @@ static bool make_alias(struct bzd_home home, uint8_t *stub, size_t old_front_siz
     return true;
 }
 
-__attribute__((cold)) bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigned index,
-                                                  size_t old_front_size, struct bzd_slice front) {
-    uint8_t *stub = page->bytes + (bzd_page_body(page, index) - page->bytes);
-    struct bzd_head *head = bzd_heap_head(home.heap, bzd_stub_ref(stub));
+__attribute__((cold)) bool bzd_page_replace_front(const struct bzd_page_change *change, size_t old_front_size,
+                                                  struct bzd_slice front) {
+    struct bzd_head *head = bzd_heap_head(change->home.heap, bzd_stub_ref(change->body));
     if (front.size != old_front_size || bzd_head_is_shared(head))
-        return make_alias(home, stub, old_front_size, front);
+        return make_alias(change->home, change->body, old_front_size, front);
     memcpy(head + 1, front.data, front.size);
     return true;
 }
 
-void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count, size_t spare_max) {
+void bzd_page_remove(struct bzd_page_change *change, unsigned count) {
     /* This cannot fail, because the rest fits into the block. */
-    (void)exchange(home, ref, index, count, NULL, spare_max);
+    (void)exchange(change, count, NULL);
 }

@@ -60,12 +60,14 @@ static inline struct bzd_slice bzd_cell_bytes(const struct bzd_heap *heap, const
 const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index);
 /** Prefetches the whole page. */
 void bzd_page_prefetch(const struct bzd_page *page);
-/** Returns the memory of a page, including the blobs of `count` items from `index` on. */
-uint64_t bzd_page_bytes_with(const struct bzd_page *page, unsigned index, unsigned count);
+/** Returns the memory of a page, including the blobs of `count` items from `index` on, which begin at `body`.
+ */
+uint64_t bzd_page_bytes_with(const struct bzd_page *page, unsigned index, const uint8_t *body,
+                             unsigned count);
 
 /** Returns the memory of a page, including all its blobs. */
 static inline uint64_t bzd_page_bytes(const struct bzd_page *page) {
-    return bzd_page_bytes_with(page, 0, page->head.count);
+    return bzd_page_bytes_with(page, 0, bzd_page_bodies(page), page->head.count);
 }
 
 /** Returns true if another page shares the blob that a stub refers to. */
@@ -83,10 +85,7 @@ bool bzd_item_assemble(struct bzd_home home, const struct bzd_item *item, uint8_
                        struct bzd_cell *cell_out);
 /** Creates a page from copies of items of other pages. Returns 0 if there is no memory. */
 bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_cell *cells, unsigned count);
-/** Creates a page with one new item. It may return NO_MEMORY. */
-blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const struct bzd_item *item,
-                                    bzd_ref *ref_out);
-/** Makes a page of new items. Returns 0 if there is no memory. */
+/** Makes a page of one or more new items. Returns 0 if there is no memory. */
 bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bzd_item *items,
                            unsigned count);
 /** Returns the bytes that an item adds to a page with these flags, plus `blob_weight` if it is a blob. */
@@ -100,23 +99,27 @@ static inline size_t bzd_page_weight(const struct bzd_page *page, size_t blob_we
     return page->head.size + (has_blobs ? bzd_page_count_blobs(page) * blob_weight : 0);
 }
 
-/*
- * The following functions change a page that has a single owner, and may move it. The size of its new block
- * is rounded up by at most `spare_max` bytes, which is one less than a power of two.
- */
+/** The position of a change in a page that has a single owner. If the page moves, the position follows it. */
+struct bzd_page_change {
+    struct bzd_home home;
+    bzd_ref *ref;
+    struct bzd_page *page;
+    uint8_t *body; /**< the body of the item at `index` */
+    unsigned index;
+    /** The size of a new block is rounded up by at most this many bytes, which is one less than a power of
+     * two. */
+    size_t spare_max;
+};
 
-/**
- * Inserts an item before the one at `index`, or replaces that one. If it returns NO_MEMORY, nothing has
- * changed.
- */
-blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, bool replaces,
-                            const struct bzd_item *item, size_t spare_max);
+/** Inserts an item before the one at a position, or replaces that one. If it returns NO_MEMORY, nothing has
+ * changed. */
+blitzdb_status bzd_page_put(struct bzd_page_change *change, bool replaces, const struct bzd_item *item);
 /**
  * Replaces the first `old_front_size` bytes of an item in a blob with `front`, which may be at most 8 bytes
  * longer. The rest of the item is not copied. Returns false if there is no memory.
  */
-bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigned index,
-                            size_t old_front_size, struct bzd_slice front);
-void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count, size_t spare_max);
+bool bzd_page_replace_front(const struct bzd_page_change *change, size_t old_front_size,
+                            struct bzd_slice front);
+void bzd_page_remove(struct bzd_page_change *change, unsigned count);
 
 #endif

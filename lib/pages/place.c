@@ -193,10 +193,16 @@ void bzd_place_at_rank(struct bzd_place *place, const struct bzd_tree *tree, uin
 
 bool bzd_place_at_bookmark(struct bzd_place *place, const struct bzd_tree *tree,
                            const struct bzd_bookmark *bookmark) {
-    for (struct bzd_node *node = enter_root(place, tree); node != NULL;) {
-        if (place->depth == bookmark->depth || bookmark->slots[place->depth] >= node->head.count)
+    bzd_ref ref = tree->root;
+    place->heap = tree->home.heap;
+    place->depth = place->intset_rank = 0;
+    memcpy(place->slots, bookmark->slots, sizeof place->slots);
+    /* Nothing is prefetched, because the path was visited a moment ago. */
+    for (struct bzd_node *node; (node = enter(place, ref, 0)) != NULL; place->depth++) {
+        if (place->depth == bookmark->depth || place->slots[place->depth] >= node->head.count)
             return false;
-        node = enter_child(place, node, bookmark->slots[place->depth]);
+        place->nodes[place->depth] = node;
+        ref = bzd_node_refs(node)[place->slots[place->depth]];
     }
     if (bookmark->index >= place->page->head.count)
         return false;

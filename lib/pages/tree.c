@@ -1,24 +1,39 @@
 #include "pages/tree.h"
 
+#include "base/invariant.h"
 #include "pages/intset.h"
 #include "pages/tree_balance.h"
 
-blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place) {
-    bzd_ref *link = &tree->root;
-    for (unsigned level = 0;; level++) {
-        void *block = bzd_heap_at(place->heap, *link);
-        if (__builtin_expect(bzd_head_is_shared(block), 0)) {
-            if (!bzd_tree_unshare(tree, link))
-                return BLITZDB_NO_MEMORY;
-            block = bzd_heap_at(place->heap, *link);
-        }
-        if (level == place->depth) {
-            place->page = block;
-            return BLITZDB_OK;
-        }
-        place->nodes[level] = block;
-        link = &bzd_node_refs(place->nodes[level])[place->slots[level]];
+/** Returns true if a place still has the addresses of the blocks on its path. */
+static inline bool has_current_path(struct bzd_tree *tree, const struct bzd_place *place) {
+    for (unsigned level = 0; level < place->depth; level++)
+        if (place->nodes[level] != bzd_heap_at(place->heap, *bzd_tree_link(tree, place, level)))
+            return false;
+    return place->page == bzd_heap_at(place->heap, *bzd_tree_link(tree, place, place->depth));
+}
+
+static __attribute__((noinline)) blitzdb_status copy_path(struct bzd_tree *tree, struct bzd_place *place) {
+    for (unsigned level = 0; level <= place->depth; level++) {
+        bzd_ref *link = bzd_tree_link(tree, place, level);
+        const struct bzd_head *head = level < place->depth ? &place->nodes[level]->head : &place->page->head;
+        if (!bzd_head_is_shared(head))
+            continue;
+        if (!bzd_tree_unshare(tree, link))
+            return BLITZDB_NO_MEMORY;
+        void *copy = bzd_heap_at(place->heap, *link);
+        if (level < place->depth)
+            place->nodes[level] = copy;
+        else
+            place->page = copy;
     }
+    if (!bzd_page_is_intset(place->page))
+        place->body = bzd_page_body(place->page, place->index);
+    return BLITZDB_OK;
+}
+
+blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place) {
+    BZD_INVARIANT(has_current_path(tree, place));
+    return bzd_place_is_shared(place) ? copy_path(tree, place) : BLITZDB_OK;
 }
 
 /**
@@ -60,10 +75,8 @@ static void renew_due(const struct bzd_place *place, int64_t due_ms) {
 
 /** Returns true if the item at a place has a deadline. */
 static bool has_deadline(const struct bzd_tree *tree, const struct bzd_place *place) {
-    const struct bzd_page *page = place->page;
-    return (page->head.flags & BZD_HAS_DEADLINES) != 0 &&
-           tree->shape->deadline(bzd_cell_bytes(place->heap, bzd_page_body(page, place->index),
-                                                bzd_page_sizes(page)[place->index])) != 0;
+    return (place->page->head.flags & BZD_HAS_DEADLINES) != 0 &&
+           tree->shape->deadline(bzd_place_item(place)) != 0;
 }
 
 /**
@@ -77,11 +90,13 @@ static void note_lost_deadline(struct bzd_tree *tree, const struct bzd_place *pl
 
 /** Returns the memory of the page of a place, including only the blobs of `count` items at the place. It
  * returns 0 for a root, because no node keeps its bytes. */
-static inline uint64_t bytes_at(const struct bzd_place *place, const struct bzd_page *page, unsigned count) {
+static inline uint64_t bytes_at(const struct bzd_place *place, unsigned count) {
+    const struct bzd_page *page = place->page;
     if (place->depth == 0)
         return 0;
-    return (page->head.flags & BZD_HAS_BLOBS) != 0 ? bzd_page_bytes_with(page, place->index, count)
-                                                   : page->block_size;
+    return (page->head.flags & BZD_HAS_BLOBS) != 0
+               ? bzd_page_bytes_with(page, place->index, place->body, count)
+               : page->block_size;
 }
 
 /**
@@ -101,18 +116,30 @@ static size_t spare_max_at(const struct bzd_tree *tree, const struct bzd_place *
     return (power_of_two - 1) & SPARE_MAX;
 }
 
+/** Describes a change at a place whose path is not shared. */
+static inline struct bzd_page_change change_at(struct bzd_tree *tree, const struct bzd_place *place) {
+    BZD_INVARIANT(has_current_path(tree, place));
+    BZD_INVARIANT(place->body == bzd_page_body(place->page, place->index));
+    return (struct bzd_page_change){.home = tree->home,
+                                    .ref = bzd_tree_link(tree, place, place->depth),
+                                    .page = (struct bzd_page *)(uintptr_t)place->page,
+                                    .body = (uint8_t *)(uintptr_t)place->body,
+                                    .index = place->index,
+                                    .spare_max = spare_max_at(tree, place)};
+}
+
 /** Writes an item at a place whose path is not shared. The place follows its page if that moves. */
 static blitzdb_status put(struct bzd_tree *tree, struct bzd_place *place, bool replaces,
                           const struct bzd_item *item) {
-    bzd_ref *link = bzd_tree_link(tree, place, place->depth);
-    const uint64_t old_bytes = bytes_at(place, place->page, replaces);
+    struct bzd_page_change change = change_at(tree, place);
+    const uint64_t old_bytes = bytes_at(place, replaces);
     const bool loses_deadline = replaces && item->deadline_ms == 0 && has_deadline(tree, place);
-    blitzdb_status status =
-        bzd_page_put(tree->home, link, place->index, replaces, item, spare_max_at(tree, place));
+    blitzdb_status status = bzd_page_put(&change, replaces, item);
     if (status != BLITZDB_OK)
         return status;
-    place->page = bzd_heap_at(place->heap, *link);
-    const uint64_t bytes = bytes_at(place, place->page, 1) - old_bytes;
+    place->page = change.page;
+    place->body = change.body;
+    const uint64_t bytes = bytes_at(place, 1) - old_bytes;
     if (!replaces || bytes != 0)
         note_page_change(tree, place, !replaces, bytes);
     if (item->deadline_ms != 0)
@@ -142,38 +169,29 @@ blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, c
     if (tree->root == 0) {
         const unsigned flags = (tree->shape->is_hashed ? BZD_HAS_TAGS : 0u) |
                                (tree->shape->starts_compact ? BZD_IS_COMPACT : 0u);
-        return bzd_page_create_with(tree->home, flags, item, &tree->root);
+        tree->root = bzd_page_create_of(tree->home, flags, item, 1);
+        return tree->root != 0 ? BLITZDB_OK : BLITZDB_NO_MEMORY;
     }
     if (bzd_tree_count(place->heap, tree->root) == UINT32_MAX)
         return BLITZDB_TOO_LARGE;
-    /*
-     * A search may have moved away from the last page of a compact tree. The shape is tested first, because
-     * in other trees a replacement may have freed `place->page`.
-     */
-    if (tree->shape->starts_compact && place->depth > 0 && bzd_page_is_compact(place->page))
+    /* A search may have moved away from the last page of a compact tree. */
+    if (place->depth > 0 && bzd_page_is_compact(place->page))
         bzd_place_at_hash(place, tree, item->hash);
     blitzdb_status status = make_room(tree, place, item->hash);
     if (status != BLITZDB_OK)
         return status;
-    if (tree->shape->is_hashed)
+    if (tree->shape->is_hashed) {
         place->index = place->page->head.count;
+        place->body = place->page->bytes + place->page->head.size;
+    }
     return put(tree, place, false, item);
 }
 
 blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item) {
+    if (!bzd_place_is_shared(place))
+        return put(tree, place, true, item);
     /* The item may lie in a shared page, which its other owners could free once this tree has copied it. */
-    bzd_ref held = tree->root;
-    for (unsigned level = 0;; level++) {
-        void *block = bzd_heap_at(place->heap, held);
-        if (bzd_head_is_shared(block))
-            break;
-        if (level == place->depth) {
-            place->page = block;
-            return put(tree, place, true, item);
-        }
-        place->nodes[level] = block;
-        held = bzd_node_refs(block)[place->slots[level]];
-    }
+    const bzd_ref held = *bzd_tree_link(tree, place, place->depth);
     bzd_heap_retain(place->heap, held);
     blitzdb_status status = bzd_tree_own(tree, place);
     if (status == BLITZDB_OK)
@@ -186,15 +204,15 @@ blitzdb_status bzd_tree_change_deadline(struct bzd_tree *tree, struct bzd_place 
                                         struct bzd_slice front, int64_t deadline_ms) {
     if (bzd_tree_own(tree, place) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
-    struct bzd_page *page = bzd_heap_at(place->heap, *bzd_tree_link(tree, place, place->depth));
-    if (!bzd_page_replace_front(tree->home, page, place->index, old_front_size, front))
+    const struct bzd_page_change change = change_at(tree, place);
+    if (!bzd_page_replace_front(&change, old_front_size, front))
         return BLITZDB_NO_MEMORY;
     if (front.size != old_front_size)
         bzd_tree_note_change(tree, place, place->depth);
     if (deadline_ms == 0) {
         note_lost_deadline(tree, place);
     } else {
-        page->head.flags |= BZD_HAS_DEADLINES;
+        change.page->head.flags |= BZD_HAS_DEADLINES;
         note_deadline(place, deadline_ms);
     }
     return BLITZDB_OK;
@@ -268,14 +286,13 @@ static uint64_t remove_some(struct bzd_tree *tree, const struct bzd_place *place
         return remove_branch(tree, place, count);
     }
     unsigned removed = count < left ? (unsigned)count : left;
-    bzd_ref *link = bzd_tree_link(tree, place, place->depth);
-    const uint64_t old_bytes = bytes_at(place, place->page, removed);
-    bzd_page_remove(tree->home, link, place->index, removed, spare_max_at(tree, place));
+    struct bzd_page_change change = change_at(tree, place);
+    const uint64_t old_bytes = bytes_at(place, removed);
+    bzd_page_remove(&change, removed);
     if (loses_deadline)
         note_lost_deadline(tree, place);
     if (place->depth > 0) {
-        note_page_change(tree, place, 0 - (uint64_t)removed,
-                         bytes_at(place, bzd_heap_at(place->heap, *link), 0) - old_bytes);
+        note_page_change(tree, place, 0 - (uint64_t)removed, change.page->block_size - old_bytes);
         bzd_tree_merge(tree, place, place->depth);
     }
     return removed;

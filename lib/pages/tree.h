@@ -13,22 +13,17 @@
 #include "pages/place.h"
 
 /**
- * Copies the shared blocks on the path to a place, which can then still be used for a change. It may return
+ * Copies the shared blocks on the path to a place, and moves the place to the copies. It may return
  * NO_MEMORY.
  */
 blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place);
 
 /**
  * Inserts an item before a place or, in a hashed tree, into the place's page. It may return NO_MEMORY, or
- * TOO_LARGE at 2^32 - 1 items. Unless the tree was empty, the place then has the page and the index of the
- * new item.
+ * TOO_LARGE at 2^32 - 1 items. Unless the tree was empty, the place is then at the new item.
  */
 blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item);
-/**
- * Replaces an item with an item that has the same key. The page may move, so other places in the tree can no
- * longer be used for reading. They can still be passed to functions that change the tree, unless the tree's
- * shape has `starts_compact`. It may return NO_MEMORY.
- */
+/** Replaces an item with an item that has the same key. It may return NO_MEMORY. */
 blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item);
 /**
  * Gives an item in a blob a new deadline (0 for none), and replaces its first bytes with `front`, which

@@ -194,7 +194,8 @@ blitzdb_status bzd_name_index_put(struct bzd_tree *trees, struct member member,
 }
 
 blitzdb_status bzd_name_index_prepare_insert(struct bzd_tree *trees, const struct bzd_place *place,
-                                             uint64_t score_bits, bool *is_tied_out) {
+                                             uint64_t score_bits, struct bzd_place *index_place,
+                                             bool *is_tied_out) {
     *is_tied_out = previous_member(place).bits == score_bits;
     if (*is_tied_out || place->index == place->page->head.count)
         return BLITZDB_OK;
@@ -207,7 +208,14 @@ blitzdb_status bzd_name_index_prepare_insert(struct bzd_tree *trees, const struc
     if (known_kind(place) != BZD_NAME_ABSENT || !bzd_name_index_find_item(trees, place, &found) ||
         bzd_name_index_format(&found).kind != BZD_NAME_ABSENT)
         return BLITZDB_OK;
-    return bzd_name_index_put(trees, next, (struct bzd_index_item_format){.kind = BZD_NAME_COPY}, &found);
+    const blitzdb_status status =
+        bzd_name_index_put(trees, next, (struct bzd_index_item_format){.kind = BZD_NAME_COPY}, &found);
+    if (index_place != NULL) { /* A replacement may move blocks, but every item keeps its path. */
+        struct bzd_bookmark bookmark;
+        bzd_place_bookmark(index_place, &bookmark);
+        (void)bzd_place_at_bookmark(index_place, &trees[NAME_INDEX], &bookmark);
+    }
+    return status;
 }
 
 /*

@@ -57,14 +57,15 @@ struct bzd_index_item_format bzd_name_index_format(const struct bzd_found *found
 
 /**
  * Prepares the insertion of a member at a place of the ordered tree. It adds the next member's name to the
- * index if necessary, which may move a page of the index, and sets `*is_tied_out` if the new member has the
- * score of a neighbour. It may return NO_MEMORY.
+ * index if necessary, and sets `*is_tied_out` if the new member has the score of a neighbour. `index_place`
+ * is NULL, or a place in the index that is to stay valid. It may return NO_MEMORY.
  */
 blitzdb_status bzd_name_index_prepare_insert(struct bzd_tree *trees, const struct bzd_place *place,
-                                             uint64_t score_bits, bool *is_tied_out);
+                                             uint64_t score_bits, struct bzd_place *index_place,
+                                             bool *is_tied_out);
 /**
- * Writes a member's item where the search for it has ended, even if that page has moved since. With
- * ::BZD_NAME_ADDRESS, the name must point into the member's blob. It may return NO_MEMORY.
+ * Writes a member's item where the search for it has ended. With ::BZD_NAME_ADDRESS, the name must point into
+ * the member's blob. It may return NO_MEMORY.
  */
 blitzdb_status bzd_name_index_put(struct bzd_tree *trees, struct member member,
                                   struct bzd_index_item_format format, struct bzd_found *found);

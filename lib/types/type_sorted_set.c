@@ -141,8 +141,7 @@ static blitzdb_status index_inserted(struct bzd_tree *trees, const struct bzd_pl
                                      struct member member, struct bzd_index_item_format format,
                                      struct bzd_found *found) {
     if (format.kind == BZD_NAME_ADDRESS)
-        member =
-            member_of(bzd_cell_bytes(place->heap, bzd_page_body(place->page, place->index), BZD_BLOB_MARK));
+        member = member_of(bzd_place_item(place));
     const blitzdb_status status = bzd_name_index_put(trees, member, format, found);
     if (status != BLITZDB_OK)
         (void)take_back(trees, member, &(struct bzd_found){0});
@@ -179,7 +178,8 @@ static blitzdb_status put(struct bzd_tree *trees, struct member member, struct b
     if (has_index && found->is_there)
         format = kept_format(found, old_item_out != NULL);
     (void)seek_member(&place, trees, member);
-    if (has_index && bzd_name_index_prepare_insert(trees, &place, member.bits, &is_tied) != BLITZDB_OK)
+    if (has_index && bzd_name_index_prepare_insert(trees, &place, member.bits, &found->places[NAME_INDEX],
+                                                   &is_tied) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     if (format.kind == BZD_NAME_ABSENT)
         format.kind = bzd_name_index_choose_kind(member.name.size, is_tied, !found->is_there);
@@ -325,7 +325,7 @@ static size_t seek_run(const void *user, size_t index, struct bzd_place *place_o
     const bool is_last = !seek_member(place_out, load->trees, member);
     bool is_tied = false;
     if (load->trees[NAME_INDEX].root != 0 &&
-        bzd_name_index_prepare_insert(load->trees, place_out, member.bits, &is_tied) != BLITZDB_OK)
+        bzd_name_index_prepare_insert(load->trees, place_out, member.bits, NULL, &is_tied) != BLITZDB_OK)
         return 0;
     if (is_tied)
         load->marks[bzd_load_index(load, run[0])] = bzd_name_index_choose_kind(member.name.size, true, true);
