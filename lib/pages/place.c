@@ -334,31 +334,64 @@ static unsigned depth_of_fork(const struct bzd_place *place, bool backwards) {
     return depth;
 }
 
-/** Returns true if a place is in the last page of its tree, and `key` exceeds the keys of all items. */
-static inline bool is_after_last(const struct bzd_place *place, const struct bzd_tree *tree, uint64_t key) {
+/** Returns a key that no item in the page of a place exceeds. Only the last page of a tree has to be read. */
+static inline uint64_t key_max_of(const struct bzd_place *place, const struct bzd_tree *tree) {
+    const unsigned depth = depth_of_fork(place, false);
+    if (depth > 0)
+        return place->nodes[depth - 1]->keys[place->slots[depth - 1] + 1];
     const struct bzd_page *page = place->page;
-    if (depth_of_fork(place, false) > 0)
-        return false;
     const uint8_t size = bzd_page_sizes(page)[page->head.count - 1];
     const uint8_t *body = page->bytes + page->head.size - bzd_body_size(size);
-    return tree->shape->key(place->heap, bzd_cell_bytes(place->heap, body, size)) < key;
+    return tree->shape->key(place->heap, bzd_cell_bytes(place->heap, body, size));
 }
 
-bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
-    enter_page_of(place, tree, bound);
-    if (place->page == NULL)
+/**
+ * Searches a page by interpolation. It guesses the position of a bound from the range of the page's keys, and
+ * walks from there. Returns false if the bound is not near that position.
+ */
+static inline bool interpolate(struct bzd_place *place, const struct bzd_tree *tree,
+                               const struct bzd_bound *bound, uint64_t key_max) {
+    enum { STEPS_MAX = 12, STEPS_AT_END = 3, STEPS_FOR_TIE = 2 };
+    const uint64_t key_min = place->nodes[place->depth - 1]->keys[place->slots[place->depth - 1]];
+    if (bound->key < key_min || key_min == key_max)
         return false;
+    const uint8_t *sizes = bzd_page_sizes(place->page);
+    const unsigned count = place->page->head.count;
+    /* Both differences are scaled to 24 bits, so that the division has only 32. */
+    const int shift = __builtin_clzll(key_max - key_min);
+    unsigned index = (uint32_t)((bound->key - key_min) << shift >> 40) * count /
+                     ((uint32_t)((key_max - key_min) << shift >> 40) + 1);
+    const uint8_t *body = bzd_page_body(place->page, index);
+    unsigned low = 0, high = count;
+    /* If the keys have a large gap, every guess is at an end of the page, and is usually wrong. */
+    for (int steps = index == 0 || index + 1 == count ? STEPS_AT_END : STEPS_MAX; steps > 0; steps--) {
+        const struct bzd_slice item = bzd_cell_bytes(place->heap, body, sizes[index]);
+        const uint64_t key = tree->shape->key(place->heap, item);
+        steps -= key == bound->key ? STEPS_FOR_TIE : 0;
+        if (key < bound->key || (key == bound->key && bound->is_before(bound, item))) {
+            body += bzd_body_size(sizes[index]);
+            low = ++index;
+        } else if ((high = index) > low) {
+            body -= bzd_body_size(sizes[--index]);
+        }
+        if (low == high) {
+            place->index = index;
+            place->body = body;
+            return true;
+        }
+    }
+    return false;
+}
+
+/** Moves from the beginning of a page to its first item that is not before a bound, or else to its end. */
+static inline void bisect(struct bzd_place *place, const struct bzd_tree *tree,
+                          const struct bzd_bound *bound) {
     const uint8_t *sizes = bzd_page_sizes(place->page);
     const uint8_t *body = place->body;
     const unsigned count = place->page->head.count;
-    if (is_after_last(place, tree, bound->key)) { /* This is a shortcut for keys that are timestamps. */
-        go_to(place, count);
-        return false;
-    }
-    bzd_page_prefetch(place->page);
     const bool has_blobs = (place->page->head.flags & BZD_HAS_BLOBS) != 0;
     unsigned index = 0;
-    if (has_blobs && tree->shape->prefetches_blobs)
+    if (has_blobs && tree->shape->has_random_searches)
         prefetch_blobs(place->heap, place->page);
     /* The binary search advances in halving steps, so that it adds up only the sizes within each step. */
     for (unsigned step = 1u << (31 - __builtin_clz(count)); step > 0; step /= 2) {
@@ -377,7 +410,22 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
     }
     place->index = index;
     place->body = body;
-    return index < count || bzd_place_turn_page(place, false);
+}
+
+bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
+    enter_page_of(place, tree, bound);
+    if (place->page == NULL)
+        return false;
+    const unsigned count = place->page->head.count;
+    const uint64_t key_max = key_max_of(place, tree);
+    if (bound->key > key_max) { /* This is a shortcut for keys that are timestamps. */
+        go_to(place, count);
+        return false;
+    }
+    bzd_page_prefetch(place->page);
+    if (place->depth == 0 || !tree->shape->has_random_searches || !interpolate(place, tree, bound, key_max))
+        bisect(place, tree, bound);
+    return place->index < count || bzd_place_turn_page(place, false);
 }
 
 /* The comparisons take most of the time, so this function is compiled for size. */

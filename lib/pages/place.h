@@ -28,8 +28,8 @@ struct bzd_tree;
 struct bzd_shape {
     bool is_hashed;
     bool starts_compact; /**< a new tree of this hashed shape is compact */
-    /** A search prefetches the blobs of its page. That pays only if searches usually go to random pages. */
-    bool prefetches_blobs;
+    /** Searches usually go to random items. They then interpolate, or else prefetch the blobs of the page. */
+    bool has_random_searches;
     uint64_t (*key)(const struct bzd_heap *heap, struct bzd_slice item); /**< NULL if items have no keys */
     /** Returns 0 for an item without a deadline. It is NULL if no item has one. */
     int64_t (*deadline)(struct bzd_slice item);

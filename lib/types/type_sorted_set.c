@@ -372,7 +372,7 @@ const struct bzd_type bzd_type_sorted_set = {
     .parts = BZD_PART_SCORE,
     .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_REMOVE | 1 << BZD_EDIT_CUT,
     .tree_count = 2,
-    .shapes = {{.prefetches_blobs = true, .key = key_of_member, .blob_moved = bzd_name_index_blob_moved},
+    .shapes = {{.has_random_searches = true, .key = key_of_member, .blob_moved = bzd_name_index_blob_moved},
                {.is_hashed = true, .key = hash_of_index_item}},
     .decode = decode,
     .follow = bzd_name_index_follow,
