@@ -142,16 +142,28 @@ blitzdb_status bzd_put_reversibly(struct bzd_editing *editing, const struct bzd_
     return status;
 }
 
+/**
+ * Returns the change of a score that is to end in step `n`. A removal outdates the bookmarks after it, so
+ * members that seem to be in ascending order are removed from last to first.
+ */
+static const struct bzd_score_change *nth_to_end(const union unfinished all[], size_t count, size_t n) {
+    const bool ascends =
+        bzd_double_of_bits(all[0].score.old_bits) <= bzd_double_of_bits(all[count - 1].score.old_bits);
+    return &all[ascends ? count - 1 - n : n].score;
+}
+
 /** Finishes all edits, or undoes them. Neither needs memory. */
 static void end_puts(struct bzd_editing *editing, struct bzd_puts *puts, bool is_undone) {
     struct bzd_value *value = &editing->value;
     const struct bzd_buffer *edits = is_undone ? &editing->taken : &puts->deferred;
     (void)bzd_value_apply(value, bzd_slice_of(edits->data, edits->size));
-    for (size_t i = 0; i < puts->unfinished_count; i++)
+    const union unfinished *all = puts->unfinished;
+    const size_t count = puts->unfinished_count;
+    for (size_t i = 0; i < count; i++)
         if (value->type == &bzd_type_hash)
-            end_replacement(value->trees, &puts->unfinished[i].blob, is_undone);
+            end_replacement(value->trees, &all[i].blob, is_undone);
         else
-            bzd_sorted_set_end_change(value->trees, &puts->unfinished[i].score, is_undone);
+            bzd_sorted_set_end_change(value->trees, nth_to_end(all, count, i), is_undone);
     editing->taken.size = 0;
     if (puts->deferred.data != puts->deferred_room)
         bzd_buffer_deinit(&puts->deferred);

@@ -1,6 +1,7 @@
 /* A call that changes a few elements in place is atomic, also if they are large or expire, and also in an
  * optimistic transaction. The key "bulk" gets such calls, and the key "model" gets a call for each element.
  */
+#include "counted_searches.h"
 #include "rng.h"
 #include "tree_fixture.h"
 
@@ -233,6 +234,25 @@ Test(put_in_place, expires_hundreds_of_fields_atomically_without_a_copy) {
     expect_same("bulk", "model");
     reopen();
     expect_same("bulk", "model");
+}
+
+/* One search finds the old item, and one finds the new position. The removal follows a bookmark. */
+Test(put_in_place, searches_twice_for_each_of_many_consecutive_members) {
+    enum { COUNT = 40 };
+    blitzdb_element members[COUNT];
+    for (unsigned i = 0; i < NAMES; i++)
+        OK(blitzdb_sorted_set_add(db, T("k"), names[i], (size_t)sprintf(names[i], "%04u", i), i));
+    for (unsigned round = 0; round < 2; round++) {
+        for (unsigned i = 0; i < COUNT; i++)
+            members[i] = (blitzdb_element){names[round == 0 ? i : NAMES / 2 - i], 4, .score = NAMES + i};
+        if (round == 1) /* The last member is removed at once, so it has to be in another page. */
+            members[COUNT - 1].data = names[COUNT];
+        searches = 0;
+
+        OK(blitzdb_collection_add(db, T("k"), SORTED, COUNT, members, 0, NULL));
+
+        cr_assert_lt(searches, 2 * COUNT + COUNT / 2, "round %u", round);
+    }
 }
 
 Test(put_in_place, treats_expired_fields_as_absent) {
