@@ -3,12 +3,12 @@
  * @brief The name index of a sorted set: a hashed tree that leads from a name to its member in the ordered
  * tree.
  *
- * A sorted set has this index once it has had more than 128 members. A scan visits the index in the order of
- * the hashes, so each item must identify its member without knowing the name. The score is enough for the
- * first member with that score. The item of every other member also needs the name. A short name is copied. A
- * member with a longer name is put into a blob instead, and the item holds the address of its name.
- * bzd_name_index_choose_kind() has the limits. A member that is already in a page when it gets a tie stays
- * there, and its name is copied.
+ * A sorted set has this index once it has had more than 128 members, or more than 16 long ones. A scan visits
+ * the index in the order of the hashes, so each item must identify its member without knowing the name. The
+ * score is enough for the first member with that score. The item of every other member also needs the name. A
+ * short name is copied. A member with a longer name is put into a blob instead, and the item holds the
+ * address of its name. bzd_name_index_choose_kind() has the limits. A member that is already in a page when
+ * it gets a tie stays there, and its name is copied.
  *
  * Every member in a blob has an item with an address. The ordered tree owns the blob, so whoever reads the
  * index must own both trees, and an item must not be decoded after its member has been removed.

@@ -3,7 +3,7 @@
 #include "pages/tree_bulk.h"
 #include "types/name_index.h"
 
-enum { UNINDEXED_MAX = 128, KEPT_NAME_MAX = 24 };
+enum { UNINDEXED_MAX = 128, UNINDEXED_BLOBS_MAX = 16, KEPT_NAME_MAX = 24 };
 
 static void decode(struct bzd_slice item, struct bzd_decoded *out) {
     struct member member = member_of(item);
@@ -251,8 +251,22 @@ bool bzd_sorted_set_owns_names(const struct bzd_tree *trees, uint64_t rank, uint
     return trees[NAME_INDEX].root == 0 || bzd_name_index_owns_range(trees, rank, count);
 }
 
+/** Returns true if most members seem to be in blobs, judging from the first member and the average size. */
+static bool has_long_names(const struct bzd_tree *tree, uint64_t count) {
+    const size_t first_size = member_of(bzd_tree_first(tree->home.heap, tree->root)).name.size;
+    return bzd_name_index_choose_kind(first_size, false, true) == BZD_NAME_ADDRESS &&
+           bzd_tree_bytes(tree->home.heap, tree->root) > count * BZD_BLOB_MARK;
+}
+
+/**
+ * Builds the name index once a scan for a name becomes slow. That happens early if the members are in blobs,
+ * because the scan has to read every blob, and names such as URLs have long common prefixes.
+ */
 static void index_if_large(struct bzd_tree *trees) {
-    if (trees[NAME_INDEX].root == 0 && bzd_tree_count(trees->home.heap, trees[MEMBERS].root) > UNINDEXED_MAX)
+    if (trees[NAME_INDEX].root != 0)
+        return;
+    const uint64_t count = bzd_tree_count(trees->home.heap, trees[MEMBERS].root);
+    if (count > UNINDEXED_MAX || (count > UNINDEXED_BLOBS_MAX && has_long_names(&trees[MEMBERS], count)))
         bzd_name_index_build(trees);
 }
 
@@ -358,9 +372,9 @@ static blitzdb_status load_all(struct bzd_tree *trees, struct bzd_load *load) {
     if (trees[NAME_INDEX].root != 0) {
         if (status != BLITZDB_OK || (status = bzd_name_index_load(load)) != BLITZDB_OK)
             take_all_back(trees, load);
-    } else if (status == BLITZDB_OK && !was_empty) {
+    } else if (status == BLITZDB_OK && (!was_empty || load->taken <= UNINDEXED_MAX)) {
         index_if_large(trees);
-    } else if (status == BLITZDB_OK && load->taken > UNINDEXED_MAX) {
+    } else if (status == BLITZDB_OK) {
         (void)bzd_name_index_load(load);
     }
     return status;

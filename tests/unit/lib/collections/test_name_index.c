@@ -183,6 +183,23 @@ Test(name_index, does_not_copy_long_names_with_equal_scores) {
     }
 }
 
+/* The members come in one call, or one by one. */
+Test(name_index, is_built_early_only_for_long_names) {
+    enum { COUNT = 20 };
+    for (unsigned run = 0; run < 4; run++) {
+        for (unsigned i = 0; i < NAMES; i++) {
+            model[i] = make_name(texts[i], run < 2 ? 234 : 300, i, 5);
+            model[i].score = i < COUNT ? (int)i % 7 : ABSENT;
+        }
+        for (size_t i = 0, step = run % 2 == 0 ? COUNT : 1; i < COUNT; i += step)
+            OK(blitzdb_collection_add(db, T("k"), SORTED, step, model + i, 0, NULL));
+
+        cr_assert_eq(value_of("k").trees[1].root != 0, run >= 2);
+        expect_model();
+        OK(del_text(db, "k"));
+    }
+}
+
 /** Returns a number that changes when names of the set move in memory. */
 static uintptr_t sum_of_addresses(void) {
     const struct bzd_value value = value_of("k");
