@@ -1,17 +1,25 @@
 #include "dump/stream_read.h"
 
+#include <stdlib.h>
+
 #include "dump/packed.h"
+#include "streams/stream_update.h"
+
+/** A pending entry has this consumer number until its owner has been read. */
+#define NO_OWNER_YET UINT64_MAX
 
 struct rdb_reader {
     struct bzd_rdb_cursor *from;
     unsigned encoding;
     blitzdb *stream;
     blitzdb_stream_info info;
-    blitzdb_stream_reader group;
+    struct bzd_slice group;
     struct bzd_rdb_scratch group_scratch, scratch;
     blitzdb_element *fields;        /* the fields of one entry */
     struct bzd_rdb_scratch *digits; /* two for each field, in the same allocation */
     uint64_t fields_max;
+    struct bzd_buffer pending; /* the ::bzd_stream_pending entries of the group */
+    uint64_t consumer;         /* A group numbers its consumers from 1, and 0 means none. */
 };
 
 struct rdb_node {
@@ -138,44 +146,62 @@ static uint64_t take_node(struct rdb_reader *reader) {
     return count;
 }
 
-static void set_pending(struct rdb_reader *reader, const blitzdb_stream_pending *pending) {
-    if (is_building(reader))
-        note(reader, blitzdb_stream_set_pending(reader->stream, NULL, 0, reader->group.group,
-                                                reader->group.group_size, pending));
+/** Compares two ids, or two pending entries, which begin with their id. */
+static int compare_ids(const void *left_id, const void *right_id) {
+    const blitzdb_stream_id *left = left_id, *right = right_id;
+    return bzd_id_is_less(*left, *right) ? -1 : bzd_id_is_less(*right, *left);
 }
 
-/**
- * Reads a pending entry of the group. It is created without a consumer, and take_owned() assigns one later.
- */
 static uint64_t take_pending(struct rdb_reader *reader) {
-    blitzdb_stream_pending pending = {.id = take_raw_id(reader->from)};
+    struct bzd_stream_pending pending = {.id = take_raw_id(reader->from), .consumer = NO_OWNER_YET};
     pending.delivered_ms = take_time(reader->from, 0);
     pending.deliveries = bzd_rdb_take_length(reader->from);
-    set_pending(reader, &pending);
+    if (is_building(reader))
+        note(reader, bzd_buffer_append(&reader->pending, &pending, sizeof pending));
     return 1;
 }
 
-static int copy_pending(void *copy, const blitzdb_stream_pending *pending) {
-    *(blitzdb_stream_pending *)copy = *pending;
-    return 0;
+/** Reads the pending entries of a group, sorts them unless they came in order, and returns their number. */
+static uint64_t take_all_pending(struct rdb_reader *reader) {
+    reader->pending.size = 0;
+    const uint64_t count = take_each(reader, take_pending);
+    struct bzd_stream_pending *all = (void *)reader->pending.data;
+    for (size_t i = 1; i < count && is_building(reader); i++)
+        if (compare_ids(&all[i - 1], &all[i]) > 0)
+            qsort(all, (size_t)count, sizeof *all, compare_ids);
+    return count;
 }
 
 /** Reads the id of a pending entry, and assigns that entry to the current consumer. */
 static uint64_t take_owned(struct rdb_reader *reader) {
-    const blitzdb_stream_reader all = {reader->group.group, reader->group.group_size, NULL, 0};
-    blitzdb_stream_span span = {.struct_size = sizeof span, .flags = BLITZDB_STREAM_UP_TO};
-    /* `consumer` starts as non-NULL, so the check below also fails if the entry does not exist. */
-    blitzdb_stream_pending pending = {.consumer = ""};
-    span.min = span.max = take_raw_id(reader->from);
-    if (!is_building(reader))
+    const blitzdb_stream_id id = take_raw_id(reader->from);
+    if (!is_building(reader) || !bzd_rdb_require(reader->from, reader->pending.size > 0))
         return 1;
-    note(reader,
-         blitzdb_stream_list_pending(reader->stream, NULL, 0, &all, &span, copy_pending, &pending, NULL));
-    bzd_rdb_require(reader->from, pending.consumer == NULL);
-    pending.consumer = reader->group.consumer;
-    pending.consumer_size = reader->group.consumer_size;
-    set_pending(reader, &pending);
+    struct bzd_stream_pending *found =
+        bsearch(&id, reader->pending.data, reader->pending.size / sizeof *found, sizeof *found, compare_ids);
+    if (bzd_rdb_require(reader->from, found != NULL && found->consumer == NO_OWNER_YET))
+        found->consumer = reader->consumer;
     return 1;
+}
+
+static blitzdb_status run_put_pending(struct bzd_stream_update *update) {
+    const struct bzd_stream_pending *pending = update->call.values.data;
+    for (size_t i = 0; i < update->call.values.size / sizeof *pending; i++)
+        bzd_stream_update_put_pending(update, &pending[i]);
+    return BLITZDB_OK;
+}
+
+/** Adds the pending entries to the stream in several calls, each of which checks the memory limit. */
+static void put_all_pending(struct rdb_reader *reader) {
+    enum { CALL_BYTES = 1024 * sizeof(struct bzd_stream_pending) };
+    const struct bzd_stream_operation operation = {
+        .run = run_put_pending, .grows = true, .needs_group = true};
+    struct bzd_stream_call call = {.operation = &operation, .group = reader->group};
+    for (size_t at = 0; at < reader->pending.size && is_building(reader); at += CALL_BYTES) {
+        const size_t left = reader->pending.size - at;
+        call.values = bzd_slice_of(reader->pending.data + at, left < CALL_BYTES ? left : CALL_BYTES);
+        note(reader, bzd_stream_update_submit(&call, reader->stream, NULL, 0, NULL));
+    }
 }
 
 /** Reads a consumer, and returns the number of its pending entries. */
@@ -184,16 +210,11 @@ static uint64_t take_consumer(struct rdb_reader *reader) {
     blitzdb_stream_consumer consumer = {name.data, name.size, .seen_ms = take_time(reader->from, 0)};
     consumer.active_ms =
         reader->encoding >= BZD_RDB_STREAM_3 ? take_time(reader->from, -1) : consumer.seen_ms;
-    reader->group.consumer = name.data;
-    reader->group.consumer_size = name.size;
+    reader->consumer++;
     if (is_building(reader))
-        note(reader, blitzdb_stream_create_consumer(reader->stream, NULL, 0, reader->group.group,
-                                                    reader->group.group_size, &consumer));
+        note(reader, blitzdb_stream_create_consumer(reader->stream, NULL, 0, reader->group.data,
+                                                    reader->group.size, &consumer));
     return take_each(reader, take_owned);
-}
-
-static bool is_before(blitzdb_stream_id id, blitzdb_stream_id other) {
-    return id.ms != other.ms ? id.ms < other.ms : id.sequence < other.sequence;
 }
 
 /**
@@ -201,28 +222,29 @@ static bool is_before(blitzdb_stream_id id, blitzdb_stream_id other) {
  * count. The count is known only if the id is at either end of the stream. Otherwise the result is -1.
  */
 static int64_t entries_up_to(const blitzdb_stream_info *info, blitzdb_stream_id id) {
-    if (info->length == 0 || is_before(id, info->first_id))
+    if (info->length == 0 || bzd_id_is_less(id, info->first_id))
         return 0;
-    if (!is_before(info->first_id, id))
+    if (!bzd_id_is_less(info->first_id, id))
         return 1;
-    return is_before(id, info->last_id) || is_before(info->last_id, id) ? -1 : (int64_t)info->length;
+    return bzd_id_is_less(id, info->last_id) || bzd_id_is_less(info->last_id, id) ? -1
+                                                                                  : (int64_t)info->length;
 }
 
 static uint64_t take_group(struct rdb_reader *reader) {
     struct bzd_rdb_cursor *from = reader->from;
     struct bzd_slice name = bzd_rdb_take_string(from, &reader->group_scratch);
-    const blitzdb_stream_reader nobody = {name.data, name.size, NULL, 0};
     blitzdb_stream_group group = {name.data, name.size, .last_id = take_id(from)};
     group.entries_read = reader->encoding >= BZD_RDB_STREAM_2 ? (int64_t)bzd_rdb_take_length(from)
                                                               : entries_up_to(&reader->info, group.last_id);
     if (bzd_rdb_require(from, group.entries_read >= -1) && is_building(reader))
         note(reader, blitzdb_stream_create_group(reader->stream, NULL, 0, &group, 0));
-    reader->group = nobody;
-    uint64_t left = take_each(reader, take_pending);
+    reader->group = name;
+    uint64_t left = take_all_pending(reader);
     left -= take_each(reader, take_consumer);
-    reader->group = nobody;
+    reader->consumer = 0;
     left -= reader->encoding >= BZD_RDB_STREAM_5 ? take_each(reader, take_owned) : 0;
     bzd_rdb_require(from, left == 0);
+    put_all_pending(reader);
     return 1;
 }
 
@@ -257,7 +279,8 @@ static void set_ids(struct rdb_reader *reader, uint64_t added) {
 }
 
 void bzd_rdb_stream_read(struct bzd_rdb_cursor *from, unsigned encoding, blitzdb *stream) {
-    struct rdb_reader reader = {.from = from, .encoding = encoding, .stream = stream};
+    struct rdb_reader reader = {
+        .from = from, .encoding = encoding, .stream = stream, .pending.env = from->env};
     take_entries_and_ids(&reader);
     /* Creating a group caps its count of read entries at `added`. The stored count can be larger if XSETID
      * has lowered `added`, so `added` is set to its maximum until the groups exist. */
@@ -269,6 +292,7 @@ void bzd_rdb_stream_read(struct bzd_rdb_cursor *from, unsigned encoding, blitzdb
         (void)take_each(&reader, pass_producer);
         (void)take_id(from); /* two counters, stored like an id */
     }
+    bzd_buffer_deinit(&reader.pending);
     bzd_free(from->env, reader.fields);
     bzd_free(from->env, reader.scratch.unpacked);
     bzd_free(from->env, reader.group_scratch.unpacked);

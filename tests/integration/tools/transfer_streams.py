@@ -130,7 +130,11 @@ def odd_streams(place):
     first, second, server = bytes(15) + b"\1", bytes(15) + b"\2", place.blitzdb()
     client = client_of(server)
     same("a good one", client.ask("RESTORE", "k", 0, payload_of(b"\x0f" + stream([node()], group([first], [first])))), b"OK")
+    unsorted = payload_of(b"\x0f" + stream([], group([second, first], [second], [first])))
+    same("pending ids out of order", client.ask("RESTORE", "u", 0, unsorted), b"OK")
+    same("their owners", [row[:2] for row in client.ask("XPENDING", "u", "g", "-", "+", 9)], [[b"0-1", b"1"], [b"0-2", b"0"]])
     for body in (
+        stream([], group([], [first])), stream([], group([first, first], [first], [first])),
         stream([node(), node()]), stream([node()], last=0), stream([]) + b"\0", stream([], group([]), group([])),
         stream([node((1, 0, 1, 7, 0, 2, 0, 0, 8, 5))]), stream([node((1, 1, 1, 7, 0, 2, 0, 0, 8, 4))]),
         stream([node((1, 0, 0, 0, 2, 0, 0, 3))]), stream([], group([first])), stream([], group([first], [second])),

@@ -1,5 +1,6 @@
 /* Tests of blitzdb_dump() and blitzdb_restore(). */
 #include "../collections/collection_fixture.h"
+#include "../collections/counted_searches.h"
 
 static void *payload;
 static size_t size;
@@ -42,6 +43,49 @@ Test(dump, restores_every_type) {
     cr_assert_eq(length(db, "stream copy"), 1);
     cr_assert_str_eq(get_text(db, "copy"), "text");
     cr_assert_eq(blitzdb_dump(db, T("absent"), NULL, &payload, &size, NULL), BLITZDB_NOT_FOUND);
+}
+
+enum { PENDING_COUNT = 1500 };
+
+static blitzdb_stream_pending pending_at(unsigned index) {
+    return (blitzdb_stream_pending){{1 + index / 2, index % 2}, &"abc"[index % 3], 1, 7 + index, index % 5};
+}
+
+static int count_expected(void *user, const blitzdb_stream_pending *got) {
+    unsigned *count = user;
+    const blitzdb_stream_pending wanted = pending_at(*count);
+    *count += got->id.ms == wanted.id.ms && got->id.sequence == wanted.id.sequence &&
+              memcmp(got->consumer, wanted.consumer, 1) == 0 && got->delivered_ms == wanted.delivered_ms &&
+              got->deliveries == wanted.deliveries;
+    return 0;
+}
+
+/* A pending entry needs one search in each tree of the stream. */
+Test(dump, restores_each_pending_entry_once) {
+    static const char groups[] = "gh";
+    for (const char *group = groups; *group != 0; group++) {
+        OK(blitzdb_stream_create_group(db, T("s"), &(blitzdb_stream_group){.name = group, .name_size = 1},
+                                       0));
+        for (unsigned i = 0; i < 3; i++)
+            OK(blitzdb_stream_create_consumer(db, T("s"), group, 1,
+                                              &(blitzdb_stream_consumer){.name = &"cab"[i], .name_size = 1}));
+        for (unsigned i = 0; i < PENDING_COUNT; i++) {
+            const blitzdb_stream_pending pending = pending_at(i);
+            OK(blitzdb_stream_set_pending(db, T("s"), group, 1, &pending));
+        }
+    }
+    dump(db, "s");
+    searches = 0;
+
+    OK(restore(db, "copy", 0, 0));
+
+    cr_assert_lt(searches, 2 * 3 * PENDING_COUNT);
+    for (const char *group = groups; *group != 0; group++) {
+        unsigned count = 0;
+        OK(blitzdb_stream_list_pending(db, T("copy"), &(blitzdb_stream_reader){group, 1, NULL, 0}, NULL,
+                                       count_expected, &count, NULL));
+        cr_assert_eq(count, PENDING_COUNT);
+    }
 }
 
 Test(dump, passes_the_expiry_separately) {
