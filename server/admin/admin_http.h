@@ -22,13 +22,13 @@ struct bzs_network;
 struct bzs_admin_http;
 
 /**
- * Listens if a port is set; says in the log why it cannot, which is no failure if the program was built
- * without the library.
- * @param[out] http_out NULL if there is nothing to stop.
+ * Starts listening if `http-port` is set, and logs the reason if that is not possible. A missing
+ * libmicrohttpd does not count as a failure.
+ * @param[out] http_out is set to NULL if no HTTP server was started
  */
 bool bzs_admin_http_start(struct bzs_network *network, struct bzs_admin_http **http_out);
 
-/** Ends the thread. NULL is allowed. */
+/** Stops the HTTP server and its thread. `http` may be NULL. */
 void bzs_admin_http_stop(struct bzs_admin_http *http);
 
 #endif

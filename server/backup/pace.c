@@ -85,7 +85,7 @@ void bzs_cpu_budget_count_work(struct bzs_cpu_budget *budget, int64_t cpu_ns) {
     budget->excess_ns = budget->share_percent < 100 ? budget->excess_ns + cpu_ns : 0;
 }
 
-/** Returns the processor time that a pause makes up for. */
+/** Returns the processor time that the thread may use in return for a pause. */
 static int64_t pause_credit_ns(const struct bzs_cpu_budget *budget, int64_t paused_ns) {
     assert(budget->share_percent < 100);
     return paused_ns * budget->share_percent / (100 - budget->share_percent);

@@ -35,7 +35,7 @@ enum bzs_cluster_message_kind {
     BZS_RESPONSE_REFUSED, /**< This attempt has failed, and another one would fail too. */
 };
 
-/** The keys that the target of a migration accepts in pieces. */
+/** Flags for the types of key that the target of a migration accepts in pieces (blitzdb/piece.h). */
 enum bzs_import_abilities { BZS_IMPORTS_COLLECTION_PIECES = 1, BZS_IMPORTS_STRING_PIECES = 2 };
 
 /** A cluster message without its sender's slot map. */

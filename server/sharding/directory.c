@@ -94,8 +94,9 @@ static struct entry *find(const struct bzs_directory *directory, const char *add
 }
 
 /**
- * Returns a new entry, or the one that was heard longest ago if the directory is full. Returns NULL if memory
- * ran out, in which case the member's next announcement tries again. The caller holds the mutex.
+ * Returns a new entry. If the directory is full, it reuses the entry with the oldest announcement. Returns
+ * NULL if memory ran out, in which case the member's next announcement tries again. The caller holds the
+ * mutex.
  */
 static struct entry *add(struct bzs_directory *directory) {
     if (directory->count < ENTRIES_MAX) {

@@ -63,8 +63,8 @@ struct bzs_difference {
 };
 
 /**
- * Finds the next setting that differs among the members that were heard recently. `cursor` is 0 before the
- * first call. Returns false if there is none.
+ * Finds the next setting that differs among the members that have sent an announcement recently. `cursor` is
+ * 0 before the first call. Returns false if there is none.
  */
 bool bzs_directory_next_difference(struct bzs_directory *directory, const struct bzs_group_view *view,
                                    unsigned *cursor, struct bzs_difference *difference_out);

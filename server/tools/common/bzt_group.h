@@ -33,7 +33,9 @@ struct bzt_group {
     struct bzt_member members[BZT_MEMBERS_MAX];
 };
 
-/** A connection that moves from member to member. Its owner closes `client`. */
+/**
+ * A client of a Raft group, which is connected to at most one member at a time. Its owner closes `client`.
+ */
 struct bzt_visit {
     struct bzt_endpoint *endpoint; /**< points at the current member */
     struct bzt_client *client;     /**< NULL: not connected */

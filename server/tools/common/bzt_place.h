@@ -10,14 +10,14 @@
 
 #include "bzt_endpoint.h"
 
-/** Each text is "host:port". */
+/** The addresses of one member. Each has the form "host:port". */
 struct bzt_place {
     char address[BZT_ENDPOINT_NAME_SIZE];  /**< identifies the member */
     char endpoint[BZT_ENDPOINT_NAME_SIZE]; /**< the address that is announced to clients */
     char direct[BZT_ENDPOINT_NAME_SIZE];   /**< the host of `address`, with the plain or the TLS port */
 };
 
-/** Fills in the place of a member that has announced nothing. */
+/** Sets all three addresses to `address`, for a member that has announced no endpoint. */
 void bzt_place_init(struct bzt_place *place, const char *address);
 
 /**

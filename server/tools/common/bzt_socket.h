@@ -18,7 +18,7 @@ struct bzt_socket {
     const char *tls_prefix; /**< see bzt_tls_settings */
 };
 
-/** How waiting ended. */
+/** The result of waiting for a socket. */
 enum bzt_wait {
     BZT_WAIT_READY,
     BZT_WAIT_TIMEOUT,

@@ -21,7 +21,7 @@
 /** What is known about a key. */
 enum bzx_key_state { BZX_KEY_WHOLE, BZX_KEY_ABSENT, BZX_KEY_SUSPECT, BZX_KEY_DAMAGED };
 
-/** The damage of one replay. */
+/** The state for tracking the damaged keys of one replay. */
 struct bzx_damage {
     blitzdb *db;       /**< borrowed */
     unsigned keyspace; /**< the keyspace of the last SELECT */

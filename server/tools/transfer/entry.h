@@ -36,7 +36,7 @@ struct bzx_choice {
 
 bool bzx_choice_has(struct bzx_choice choice, const struct bzx_entry *entry);
 
-/** The result of a pass over the value. */
+/** The size and the expiry of an entry, as bzx_entry_measure() computes them. */
 struct bzx_measure {
     size_t count; /**< the number of elements of a hash, set, sorted set or list */
     bool has_expiring_fields;
@@ -69,10 +69,10 @@ void bzx_packing_begin(struct bzx_packing *packing, uint32_t type);
 /** Appends an element, or the string. It is a ::blitzdb_element_fn. */
 int bzx_packing_add(void *packing, const blitzdb_element *element);
 
-/** Lends the value to an entry. Returns false if memory ran out. */
+/** Points the entry's value at the buffer, without a copy. Returns false if memory ran out. */
 bool bzx_packing_end(const struct bzx_packing *packing, struct bzx_entry *entry);
 
-/** Begins, fills and ends a value from the RDB at the cursor. Returns false if the cursor has failed. */
+/** Replaces the buffer's value with the RDB value at the cursor. Returns false if the cursor has failed. */
 bool bzx_packing_of_rdb(struct bzx_packing *packing, struct bzs_rdb_cursor *from, unsigned encoding,
                         unsigned version, struct bzx_entry *entry);
 

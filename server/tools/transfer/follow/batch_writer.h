@@ -18,7 +18,7 @@
 
 struct bzx_writer;
 
-/** Where a command runs. */
+/** The group and the keyspace of the target in which a command runs. */
 struct bzx_destination {
     unsigned group, keyspace;
 };

@@ -15,7 +15,7 @@
 #include "follow/stream_command.h"
 
 enum {
-    TURN_BYTES = 1 << 20, /* how much of one stream is applied before the next master has its turn */
+    TURN_BYTES = 1 << 20, /* the most bytes that are applied from one master before the next is served */
     IDLE_POLL_MS = 20,
     PROBE_PERIOD_MS = 250,
     TOPOLOGY_PERIOD_MS = 3000,

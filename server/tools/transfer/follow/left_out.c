@@ -9,7 +9,10 @@ struct key {
     struct bzs_slice name;
 };
 
-/* Returns NULL if no key has been left out, or if no server can have this keyspace. */
+/*
+ * Returns the handle that stores the left-out keys of a keyspace. Returns NULL if no key has been left out,
+ * or if the keyspace number is out of range.
+ */
 static blitzdb *handle_of(const struct bzx_applier *applier, unsigned keyspace) {
     blitzdb *handle = NULL;
     return applier->left_out != NULL && blitzdb_keyspace(applier->left_out, keyspace, &handle) == BLITZDB_OK

@@ -62,7 +62,7 @@ static enum treatment treatment_of(struct bzx_applier *applier, struct bzs_slice
     return (enum treatment)known->treatment;
 }
 
-/* A command on its way to the target. */
+/* A write command that is being prepared for the target. */
 struct write {
     struct bzx_aof_command command;
     struct bzs_slice raw; /* The command as received, or empty if it was changed. */

@@ -27,7 +27,7 @@ static bool refill(struct bzx_rdb_stream *stream, size_t size, struct bzx_failur
 
 enum outcome { GOT_ENTRY, GOT_OTHER, GOT_END };
 
-/* Reads the header or one record. The outcome counts only if the cursor has not failed. */
+/* Reads the header or one record. The result is valid only if the cursor has not failed. */
 static enum outcome read_record(struct bzx_rdb_stream *stream, struct bzx_entry *entry_out) {
     struct bzs_rdb_file *file = &stream->reader.file;
     const struct bzs_slice window = {stream->window.size > 0 ? (const char *)stream->window.data : "",

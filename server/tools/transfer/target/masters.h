@@ -11,7 +11,7 @@
 #include "replica/topology.h"
 #include "target/deployment.h"
 
-/** Exactly one of the two is set after opening. */
+/** The masters of a deployment. After opening, exactly one of the two fields is set. */
 struct bzx_masters {
     struct bzx_topology *topology;
     struct bzx_deployment *deployment;

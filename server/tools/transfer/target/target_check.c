@@ -87,7 +87,7 @@ static bool check_databases(const struct bzx_deployment *deployment, const struc
                highest, bzt_client_name(leader->client), highest + 1);
 }
 
-/* One group's memory, and its part of the data. */
+/* One group's memory limit and usage, and the memory that its part of the imported data needs. */
 struct room {
     uint64_t limit; /* 0: none */
     uint64_t used, certain, likely;
@@ -179,7 +179,7 @@ bool bzx_target_check(struct bzx_deployment *deployment, const struct bzx_survey
 }
 
 bool bzx_target_is_in_doubt(struct bzx_deployment *deployment, const struct bzx_survey *survey) {
-    struct bzx_failure ignored = {BZX_EXIT_OK, ""}; /* bzx_target_check() meets the same failure. */
+    struct bzx_failure ignored = {BZX_EXIT_OK, ""}; /* bzx_target_check() reports the same failure later. */
     struct leader leader;
     bool is_in_doubt = false;
     for (unsigned group = 0; group < bzx_deployment_count(deployment) && !is_in_doubt; group++) {

@@ -140,7 +140,7 @@ static bool recover(struct server_side *self, int64_t *end_ms, struct bzx_failur
     if (bzt_interrupt_wait(PAUSE_MS))
         return bzx_fail_stopped(failure);
     disconnect(self);
-    strcpy(self->cursor, "0"); /* A cursor means nothing to another server. */
+    strcpy(self->cursor, "0"); /* A SCAN cursor is valid only on the server that returned it. */
     if (self->masters.deployment != NULL)
         (void)bzx_deployment_refresh(self->masters.deployment, &self->error);
     self->error.exit = BZX_EXIT_OK;

@@ -106,7 +106,7 @@ static bool read_suspects(struct comparison *self, bool is_first) {
 }
 
 /*
- * Judges a key that differed earlier, and reports the key if it still differs. Returns false if the key has
+ * Checks a key that differed earlier, and reports the key if it still differs. Returns false if the key has
  * to be compared again before that can be decided.
  */
 static bool judge(struct comparison *self, const struct suspect *suspect, bool is_last) {
