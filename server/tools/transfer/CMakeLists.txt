@@ -54,7 +54,7 @@ add_library(
     replica/receiver.c
     replica/link.c
     # the target of import and restore
-    survey.c
+    source_stats.c
     target/deployment.c
     target/evictions.c
     target/target_check.c

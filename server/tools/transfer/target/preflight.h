@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Surveys the source of an import or restore, and refuses a target that cannot take its data.
+ * @brief Measures the source of an import or restore, and refuses a target that cannot take its data.
  *
  * A file is read once for this, which also finds any damage. A server is asked for its figures, and its keys
  * are read only if those figures suggest that the data does not fit. A pipe that is read as it arrives is not

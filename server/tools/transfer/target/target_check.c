@@ -88,27 +88,27 @@ static bool check_databases(const struct bzx_deployment *deployment, const struc
 }
 
 /* One group's memory limit and usage, and the memory that its part of the imported data needs. */
-struct room {
+struct capacity {
     uint64_t limit; /* 0: none */
-    uint64_t used, certain, likely;
+    uint64_t used, min_bytes, estimated_bytes;
     char policy[32];
 };
 
-static struct room measure_room(const struct bzx_deployment *deployment, unsigned group,
-                                const struct leader *leader, const struct bzx_survey *survey) {
-    struct room room = {.limit = bzt_info_number(leader->info, "maxmemory"),
-                        .used = bzt_info_number(leader->info, "used_memory")};
+static struct capacity measure_capacity(const struct bzx_deployment *deployment, unsigned group,
+                                        const struct leader *leader, const struct bzx_source_stats *stats) {
+    struct capacity capacity = {.limit = bzt_info_number(leader->info, "maxmemory"),
+                                .used = bzt_info_number(leader->info, "used_memory")};
     unsigned slots = 0;
-    bzt_info_text(leader->info, "maxmemory_policy", room.policy, sizeof room.policy);
+    bzt_info_text(leader->info, "maxmemory_policy", capacity.policy, sizeof capacity.policy);
     for (unsigned slot = 0; slot < BLITZDB_SLOTS; slot++)
         if (bzx_deployment_owner(deployment, slot) == group) {
-            room.certain += survey->slot_bytes[slot];
+            capacity.min_bytes += stats->slot_bytes[slot];
             slots++;
         }
-    double share = survey->certain_bytes > 0 ? (double)room.certain / (double)survey->certain_bytes
-                                             : (double)slots / BLITZDB_SLOTS;
-    room.likely = (uint64_t)((double)survey->likely_bytes * share);
-    return room;
+    double share = stats->min_bytes > 0 ? (double)capacity.min_bytes / (double)stats->min_bytes
+                                        : (double)slots / BLITZDB_SLOTS;
+    capacity.estimated_bytes = (uint64_t)((double)stats->estimated_bytes * share);
+    return capacity;
 }
 
 static double megabytes(uint64_t bytes) {
@@ -119,28 +119,32 @@ static double megabytes(uint64_t bytes) {
  * Fails only if the data certainly does not fit. It allows for the last write to exceed the limit, and for
  * --skip-existing to keep keys that are smaller than those of the source.
  */
-static bool check_room(const struct room *room, const struct leader *leader, const struct bzx_survey *survey,
-                       enum bzx_put_mode mode, struct bzx_failure *failure) {
+static bool check_capacity(const struct capacity *capacity, const struct leader *leader,
+                           const struct bzx_source_stats *stats, enum bzx_put_mode mode,
+                           struct bzx_failure *failure) {
     const char *name = bzt_client_name(leader->client);
-    const char *effect = strcmp(room->policy, "noeviction") == 0 ? "refuse" : "evict";
+    const char *effect = strcmp(capacity->policy, "noeviction") == 0 ? "refuse" : "evict";
     bool may_keep_keys = mode == BZX_PUT_SKIP_EXISTING && strstr(leader->info, ":keys=") != NULL;
-    if (room->limit > 0 && !may_keep_keys && room->certain > room->limit + survey->largest_bytes)
+    if (capacity->limit > 0 && !may_keep_keys && capacity->min_bytes > capacity->limit + stats->largest_bytes)
         return bzx_fail(
             failure, BZX_EXIT_FAILED,
             "%.200s has a maxmemory of %.1f MiB and would %s keys, because they need at least %.1f "
             "MiB and probably %.1f; raise maxmemory, or take fewer keys with -n or --pattern "
             "(not with --follow); nothing was changed",
-            name, megabytes(room->limit), effect, megabytes(room->certain), megabytes(room->likely));
-    if (room->limit > 0 && room->likely > 0 && room->used + room->likely > room->limit)
+            name, megabytes(capacity->limit), effect, megabytes(capacity->min_bytes),
+            megabytes(capacity->estimated_bytes));
+    if (capacity->limit > 0 && capacity->estimated_bytes > 0 &&
+        capacity->used + capacity->estimated_bytes > capacity->limit)
         (void)fprintf(
             stderr,
             "warning: %s uses %.1f MiB of its maxmemory of %.1f MiB, and the keys need about %.1f MiB, "
             "so it may %s keys; raise maxmemory\n",
-            name, megabytes(room->used), megabytes(room->limit), megabytes(room->likely), effect);
+            name, megabytes(capacity->used), megabytes(capacity->limit), megabytes(capacity->estimated_bytes),
+            effect);
     return true;
 }
 
-static void warn_of_version(const struct leader *leader, const struct bzx_survey *survey) {
+static void warn_of_version(const struct leader *leader, const struct bzx_source_stats *stats) {
     enum { REDIS_WITH_FIELD_EXPIRY = 704, VALKEY_WITH_FIELD_EXPIRY = 900 };
     const char *name = bzt_client_name(leader->client);
     unsigned release = bzx_release_of(leader->info, "redis_version");
@@ -148,29 +152,29 @@ static void warn_of_version(const struct leader *leader, const struct bzx_survey
         return;
     if (release < OLDEST_RELEASE)
         (void)fprintf(stderr, "warning: %s is older than Redis 6.2 and may refuse keys; upgrade it\n", name);
-    if (survey->libraries > 0 && release < FIRST_WITH_FUNCTIONS)
+    if (stats->libraries > 0 && release < FIRST_WITH_FUNCTIONS)
         (void)fprintf(stderr, "warning: %s has no functions, so libraries will be left out; upgrade it\n",
                       name);
-    if (survey->expiring_hashes > 0 && release < REDIS_WITH_FIELD_EXPIRY &&
+    if (stats->expiring_hashes > 0 && release < REDIS_WITH_FIELD_EXPIRY &&
         bzx_release_of(leader->info, "valkey_version") < VALKEY_WITH_FIELD_EXPIRY)
         (void)fprintf(stderr,
                       "warning: %" PRIu64
                       " hashes with fields that expire will be left out, because %s is older "
                       "than Redis 7.4 and Valkey 9; upgrade it\n",
-                      survey->expiring_hashes, name);
+                      stats->expiring_hashes, name);
 }
 
-bool bzx_target_check(struct bzx_deployment *deployment, const struct bzx_survey *survey,
+bool bzx_target_check(struct bzx_deployment *deployment, const struct bzx_source_stats *stats,
                       enum bzx_put_mode mode, struct bzx_failure *failure) {
     for (unsigned group = 0; group < bzx_deployment_count(deployment); group++) {
         struct leader leader;
         if (!leader_open(&leader, deployment, group, failure))
             return false;
-        const struct room room = measure_room(deployment, group, &leader, survey);
-        bool is_fit = check_databases(deployment, &leader, survey->highest_keyspace, failure) &&
-                      check_room(&room, &leader, survey, mode, failure);
-        if (is_fit && !survey->is_quiet)
-            warn_of_version(&leader, survey);
+        const struct capacity capacity = measure_capacity(deployment, group, &leader, stats);
+        bool is_fit = check_databases(deployment, &leader, stats->highest_keyspace, failure) &&
+                      check_capacity(&capacity, &leader, stats, mode, failure);
+        if (is_fit && !stats->is_quiet)
+            warn_of_version(&leader, stats);
         leader_close(&leader);
         if (!is_fit)
             return false;
@@ -178,20 +182,20 @@ bool bzx_target_check(struct bzx_deployment *deployment, const struct bzx_survey
     return true;
 }
 
-bool bzx_target_is_in_doubt(struct bzx_deployment *deployment, const struct bzx_survey *survey) {
+bool bzx_target_needs_exact_stats(struct bzx_deployment *deployment, const struct bzx_source_stats *stats) {
     struct bzx_failure ignored = {BZX_EXIT_OK, ""}; /* bzx_target_check() reports the same failure later. */
     struct leader leader;
-    bool is_in_doubt = false;
-    for (unsigned group = 0; group < bzx_deployment_count(deployment) && !is_in_doubt; group++) {
+    bool needs_exact_stats = false;
+    for (unsigned group = 0; group < bzx_deployment_count(deployment) && !needs_exact_stats; group++) {
         if (!leader_open(&leader, deployment, group, &ignored))
             return false;
-        const struct room room = measure_room(deployment, group, &leader, survey);
-        is_in_doubt = (room.limit > 0 && room.likely > room.limit) ||
-                      (survey->possible_keyspace > survey->highest_keyspace &&
-                       !check_databases(deployment, &leader, survey->possible_keyspace, &ignored));
+        const struct capacity capacity = measure_capacity(deployment, group, &leader, stats);
+        needs_exact_stats = (capacity.limit > 0 && capacity.estimated_bytes > capacity.limit) ||
+                            (stats->possible_keyspace > stats->highest_keyspace &&
+                             !check_databases(deployment, &leader, stats->possible_keyspace, &ignored));
         leader_close(&leader);
     }
-    return is_in_doubt;
+    return needs_exact_stats;
 }
 
 /*

@@ -2,14 +2,14 @@
  * @file
  * @brief The checks that an import makes before it changes a server or a deployment of several groups.
  *
- * The baseline is read first. preflight.h then surveys the source and calls bzx_target_check(), and evictions
+ * The baseline is read first. preflight.h measures the source and calls bzx_target_check(), and evictions
  * are reported after the run.
  */
 #ifndef BLITZDB_TRANSFER_TARGET_CHECK_H
 #define BLITZDB_TRANSFER_TARGET_CHECK_H
 
 #include "put_mode.h"
-#include "survey.h"
+#include "source_stats.h"
 #include "tally.h"
 #include "target/evictions.h"
 
@@ -30,15 +30,15 @@ bool bzx_target_read_baseline(struct bzx_deployment *deployment, struct bzx_targ
                               struct bzx_failure *failure);
 
 /**
- * Fails if the target certainly cannot take what the survey describes, because it lacks a database or has too
+ * Fails if the target certainly cannot take the data in `stats`, because it lacks a database or has too
  * little memory. Prints a warning on standard error if that is in doubt. The target is not changed. Whether
  * it may hold keys is decided by bzx_put_rule_admits(), with the keys of the baseline.
  */
-bool bzx_target_check(struct bzx_deployment *deployment, const struct bzx_survey *survey,
+bool bzx_target_check(struct bzx_deployment *deployment, const struct bzx_source_stats *stats,
                       enum bzx_put_mode mode, struct bzx_failure *failure);
 
 /** Returns true if an estimate suggests that the data does not fit, so that it is worth reading the keys. */
-bool bzx_target_is_in_doubt(struct bzx_deployment *deployment, const struct bzx_survey *survey);
+bool bzx_target_needs_exact_stats(struct bzx_deployment *deployment, const struct bzx_source_stats *stats);
 
 /**
  * Sets or clears `import_partial` in the INFO of each group, so that an interrupted run does not look

@@ -1,4 +1,4 @@
-#include "survey.h"
+#include "source_stats.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,7 +21,7 @@ enum {
     NEWEST_VALKEY = 999,
 };
 
-static uint64_t least_size(const void *text, size_t size) {
+static uint64_t min_text_size(const void *text, size_t size) {
     const char *first = text;
     bool may_be_number =
         size > 0 && size <= NUMBER_SIZE_MAX && (*first == '-' || (*first >= '0' && *first <= '9'));
@@ -32,40 +32,41 @@ static uint64_t least_size(const void *text, size_t size) {
  * Returns a lower bound on the memory that an entry needs. Keys and fields with an expiry are not counted,
  * because they may be gone before the import ends.
  */
-static uint64_t certain_size(const struct bzx_entry *entry) {
+static uint64_t min_entry_size(const struct bzx_entry *entry) {
     uint64_t size = entry->key_size;
     blitzdb_element element;
     if (entry->expire_at_ms != 0)
         return 0;
     if (entry->type == BLITZDB_TYPE_STRING)
-        return size + least_size(entry->value, entry->value_size);
+        return size + min_text_size(entry->value, entry->value_size);
     if (entry->type == BLITZDB_TYPE_JSON) /* Blanks, escapes and digits may take no memory. */
         return size;
     if (entry->type == BLITZDB_TYPE_STREAM) /* Servers encode streams in different ways. */
         return size + entry->value_size / 2;
     for (size_t offset = 0; bzx_entry_next(entry, &offset, &element);)
         if (element.expire_at_ms == 0)
-            size += least_size(element.data, element.size) + least_size(element.value, element.value_size);
+            size +=
+                min_text_size(element.data, element.size) + min_text_size(element.value, element.value_size);
     return size;
 }
 
-static void add(struct bzx_survey *survey, const struct bzx_entry *entry, bool may_be_repeated) {
-    survey->libraries += entry->type == BZX_TYPE_LIBRARY;
+static void add(struct bzx_source_stats *stats, const struct bzx_entry *entry, bool may_be_repeated) {
+    stats->libraries += entry->type == BZX_TYPE_LIBRARY;
     if (entry->type >= BZX_TYPE_LIBRARY)
         return;
     const struct bzx_measure measure = bzx_entry_measure(entry);
     if (bzx_is_expired(measure.gone_at_ms))
         return;
-    uint64_t certain = may_be_repeated ? 0 : certain_size(entry);
-    survey->keys++;
-    survey->expiring_hashes += measure.has_expiring_fields;
-    survey->likely_bytes += measure.bytes + KEY_OVERHEAD + measure.count * ELEMENT_OVERHEAD;
-    survey->certain_bytes += certain;
-    survey->slot_bytes[blitzdb_slot_of(entry->key, entry->key_size)] += certain;
-    if (certain > survey->largest_bytes)
-        survey->largest_bytes = certain;
-    if (entry->keyspace > survey->highest_keyspace)
-        survey->highest_keyspace = entry->keyspace;
+    uint64_t min_bytes = may_be_repeated ? 0 : min_entry_size(entry);
+    stats->keys++;
+    stats->expiring_hashes += measure.has_expiring_fields;
+    stats->estimated_bytes += measure.bytes + KEY_OVERHEAD + measure.count * ELEMENT_OVERHEAD;
+    stats->min_bytes += min_bytes;
+    stats->slot_bytes[blitzdb_slot_of(entry->key, entry->key_size)] += min_bytes;
+    if (min_bytes > stats->largest_bytes)
+        stats->largest_bytes = min_bytes;
+    if (entry->keyspace > stats->highest_keyspace)
+        stats->highest_keyspace = entry->keyspace;
 }
 
 /* Marks a key in a Bloom filter. Returns false if the key has certainly not been seen before. */
@@ -76,8 +77,9 @@ static bool mark_seen(uint8_t *seen, const struct bzx_entry *entry) {
     return was_seen;
 }
 
-bool bzx_survey_source(struct bzx_survey *survey, struct bzx_source *source, struct bzx_choice choice,
-                       struct bzx_progress *progress, struct bzx_failure *failure) {
+bool bzx_source_stats_scan(struct bzx_source_stats *stats, struct bzx_source *source,
+                           struct bzx_choice choice, struct bzx_progress *progress,
+                           struct bzx_failure *failure) {
     struct bzx_entry entry;
     enum bzx_step step = BZX_STEP_FAILED;
     uint8_t *seen = calloc(SEEN_BITS / 8, 1);
@@ -88,9 +90,9 @@ bool bzx_survey_source(struct bzx_survey *survey, struct bzx_source *source, str
         if ((step = source->next(source, &entry, failure)) != BZX_STEP_ENTRY)
             break;
         if (bzx_choice_has(choice, &entry))
-            add(survey, &entry, !survey->has_unique_keys && mark_seen(seen, &entry));
+            add(stats, &entry, !stats->has_unique_keys && mark_seen(seen, &entry));
         if (read % 256 == 0)
-            bzx_progress_show(progress, read, survey->certain_bytes);
+            bzx_progress_show(progress, read, stats->min_bytes);
     }
     free(seen);
     progress_line_clear(&progress->line);
@@ -134,7 +136,7 @@ static void warn_of_modules(const char *info, const char *name) {
         (void)fputs("); any keys of their types will be left out and named\n", stderr);
 }
 
-static void add_info(struct bzx_survey *survey, const char *info, struct bzx_choice choice) {
+static void add_info(struct bzx_source_stats *stats, const char *info, struct bzx_choice choice) {
     uint64_t all = 0, chosen = 0, keys = 0;
     uint64_t used = bzt_info_number(info, "used_memory"), idle = bzt_info_number(info, "used_memory_startup");
     unsigned keyspace = 0;
@@ -145,31 +147,31 @@ static void add_info(struct bzx_survey *survey, const char *info, struct bzx_cho
         if (keys == 0 || (choice.keyspace >= 0 && keyspace != (unsigned)choice.keyspace))
             continue;
         chosen += keys;
-        if (keyspace > survey->possible_keyspace)
-            survey->possible_keyspace = keyspace;
+        if (keyspace > stats->possible_keyspace)
+            stats->possible_keyspace = keyspace;
     }
-    if (choice.pattern == NULL && survey->possible_keyspace > survey->highest_keyspace)
-        survey->highest_keyspace = survey->possible_keyspace;
-    survey->keys += chosen;
+    if (choice.pattern == NULL && stats->possible_keyspace > stats->highest_keyspace)
+        stats->highest_keyspace = stats->possible_keyspace;
+    stats->keys += chosen;
     if (chosen > 0 && used > idle)
-        survey->likely_bytes += (uint64_t)((double)(used - idle) * (double)chosen / (double)all);
+        stats->estimated_bytes += (uint64_t)((double)(used - idle) * (double)chosen / (double)all);
 }
 
-bool bzx_survey_server(struct bzx_survey *survey, struct bzt_client *client, struct bzx_choice choice,
-                       struct bzx_failure *failure) {
+bool bzx_source_stats_query(struct bzx_source_stats *stats, struct bzt_client *client,
+                            struct bzx_choice choice, struct bzx_failure *failure) {
     if (!bzt_client_append_words(client, "INFO", NULL))
         return bzx_fail_memory(failure);
     struct bzt_reply *reply = bzx_server_read(client, "INFO", failure);
     if (reply == NULL)
         return false;
     const char *info = bzt_type_has_text(reply->type) ? reply->text : "";
-    if (!survey->is_quiet && !survey->is_estimate) {
+    if (!stats->is_quiet && !stats->is_estimate) {
         warn_of_version(info, bzt_client_name(client));
         warn_of_modules(info, bzt_client_name(client));
     }
-    survey->is_estimate = true;
-    add_info(survey, info, choice);
-    survey->libraries +=
+    stats->is_estimate = true;
+    add_info(stats, info, choice);
+    stats->libraries +=
         choice.keyspace < 0 && choice.pattern == NULL ? bzt_info_number(info, "number_of_libraries") : 0;
     bzt_reply_destroy(reply);
     return true;
