@@ -69,12 +69,12 @@ static enum bzx_step scan(struct bzx_side *side, struct bzx_side_key **keys_out,
 }
 
 static bool read_key(struct directory_side *self, const struct bzx_side_key *key,
-                     struct bzx_fingerprint *print_out, struct bzx_failure *failure) {
+                     struct bzx_fingerprint *fingerprint_out, struct bzx_failure *failure) {
     blitzdb *handle = NULL;
     void *payload = NULL;
     size_t size = 0;
     int64_t expire_at_ms = 0;
-    *print_out = (struct bzx_fingerprint){.type = BLITZDB_TYPE_NONE};
+    *fingerprint_out = (struct bzx_fingerprint){.type = BLITZDB_TYPE_NONE};
     if (blitzdb_keyspace(self->db, key->keyspace, &handle) != BLITZDB_OK)
         return true;
     blitzdb_status status =
@@ -82,15 +82,15 @@ static bool read_key(struct directory_side *self, const struct bzx_side_key *key
     if (status != BLITZDB_OK)
         return status == BLITZDB_NOT_FOUND || fail_status(status, failure);
     bool is_read = bzx_fingerprint_of((struct bzs_slice){payload, size}, expire_at_ms, &self->scratch,
-                                      print_out, failure);
+                                      fingerprint_out, failure);
     blitzdb_free(handle, payload);
     return is_read;
 }
 
 static bool read_keys(struct bzx_side *side, struct bzx_side_key keys[], size_t count,
-                      struct bzx_fingerprint prints_out[], struct bzx_failure *failure) {
+                      struct bzx_fingerprint fingerprints_out[], struct bzx_failure *failure) {
     for (size_t i = 0; i < count; i++)
-        if (!read_key((struct directory_side *)side, &keys[i], &prints_out[i], failure))
+        if (!read_key((struct directory_side *)side, &keys[i], &fingerprints_out[i], failure))
             return false;
     return true;
 }

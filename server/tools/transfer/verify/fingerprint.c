@@ -13,7 +13,7 @@
 #include "stream_entry.h"
 
 enum {
-    ROUGH_TIME_MS = 1000,
+    TTL_TOLERANCE_MS = 1000,
     STREAM_WITHOUT_COUNTERS = 15, /* the RDB encoding of Redis before 7.0 */
 };
 
@@ -62,40 +62,41 @@ static bool read_sparse(const uint8_t *bytes, size_t size, uint8_t registers_out
     return filled == HLL_REGISTERS;
 }
 
-static void hash_string(const struct bzx_entry *entry, struct bzx_fingerprint *print) {
+static void hash_string(const struct bzx_entry *entry, struct bzx_fingerprint *fingerprint) {
     const uint8_t *bytes = entry->value;
     uint8_t registers[HLL_REGISTERS];
     bool is_hyperloglog =
         entry->value_size > HLL_HEADER_SIZE && memcmp(bytes, "HYLL", 4) == 0 && bytes[4] <= 1 &&
         (bytes[4] == 0 ? read_dense : read_sparse)(bytes + HLL_HEADER_SIZE,
                                                    entry->value_size - HLL_HEADER_SIZE, registers);
-    print->length = is_hyperloglog ? sizeof registers : entry->value_size;
-    print->hashes[BZX_ASPECT_CONTENTS] =
-        mix(is_hyperloglog, is_hyperloglog ? registers : bytes, print->length);
+    fingerprint->length = is_hyperloglog ? sizeof registers : entry->value_size;
+    fingerprint->hashes[BZX_PART_CONTENTS] =
+        mix(is_hyperloglog, is_hyperloglog ? registers : bytes, fingerprint->length);
 }
 
 /* ---- Collections ---- */
 
 /* The hashes of the elements are added, so their order matters only in a list, where the index is hashed. */
-static void hash_elements(const struct bzx_entry *entry, struct bzx_fingerprint *print) {
+static void hash_elements(const struct bzx_entry *entry, struct bzx_fingerprint *fingerprint) {
     blitzdb_element element;
     for (size_t offset = 0; bzx_entry_next(entry, &offset, &element);) {
         if (bzx_is_expired(element.expire_at_ms))
             continue;
-        uint64_t name = mix(entry->type == BLITZDB_TYPE_LIST ? print->length : 0, element.data, element.size);
+        uint64_t name =
+            mix(entry->type == BLITZDB_TYPE_LIST ? fingerprint->length : 0, element.data, element.size);
         int64_t expiry =
             element.expire_at_ms < BZX_FIELD_EXPIRE_MAX_MS ? element.expire_at_ms : BZX_FIELD_EXPIRE_MAX_MS;
         double score = element.score + 0.0; /* This turns -0 into 0, as some encodings do. */
-        print->length++;
-        print->hashes[BZX_ASPECT_CONTENTS] +=
+        fingerprint->length++;
+        fingerprint->hashes[BZX_PART_CONTENTS] +=
             element.value_size > 0 ? mix(name, element.value, element.value_size) : name;
         if (entry->type == BLITZDB_TYPE_SORTED_SET)
-            print->hashes[BZX_ASPECT_DETAILS] += mix(name, &score, sizeof score);
+            fingerprint->hashes[BZX_PART_DETAILS] += mix(name, &score, sizeof score);
         else if (expiry != 0)
-            print->hashes[BZX_ASPECT_DETAILS] += mix_number(name, (uint64_t)expiry);
+            fingerprint->hashes[BZX_PART_DETAILS] += mix_number(name, (uint64_t)expiry);
     }
-    if (print->length == 0)
-        *print = (struct bzx_fingerprint){.type = BLITZDB_TYPE_NONE};
+    if (fingerprint->length == 0)
+        *fingerprint = (struct bzx_fingerprint){.type = BLITZDB_TYPE_NONE};
 }
 
 /* ---- Streams ---- */
@@ -108,7 +109,7 @@ struct walk {
 };
 
 static int hash_entry(void *walk, blitzdb_stream_entry *entry) {
-    uint64_t *hash = &((struct walk *)walk)->hashes[BZX_ASPECT_CONTENTS];
+    uint64_t *hash = &((struct walk *)walk)->hashes[BZX_PART_CONTENTS];
     *hash = mix_id(*hash, entry->id);
     for (blitzdb_element field; blitzdb_stream_next_field(entry, &field);)
         *hash = mix(mix(*hash, field.data, field.size), field.value, field.value_size);
@@ -118,8 +119,8 @@ static int hash_entry(void *walk, blitzdb_stream_entry *entry) {
 static int hash_pending(void *user, const blitzdb_stream_pending *pending) {
     struct walk *walk = user;
     uint64_t id = mix_id(walk->group, pending->id);
-    walk->hashes[BZX_ASPECT_PENDING] += mix(id, pending->consumer, pending->consumer_size);
-    walk->hashes[BZX_ASPECT_DELIVERIES] += mix_number(id, pending->deliveries);
+    walk->hashes[BZX_PART_PENDING] += mix(id, pending->consumer, pending->consumer_size);
+    walk->hashes[BZX_PART_DELIVERIES] += mix_number(id, pending->deliveries);
     return 0;
 }
 
@@ -127,18 +128,18 @@ static int hash_group(void *user, const blitzdb_stream_group *group) {
     struct walk *walk = user;
     const blitzdb_stream_reader all = {group->name, group->name_size, NULL, 0};
     walk->group = mix(0, group->name, group->name_size);
-    walk->hashes[BZX_ASPECT_GROUPS] += mix_id(walk->group, group->last_id);
+    walk->hashes[BZX_PART_GROUPS] += mix_id(walk->group, group->last_id);
     walk->has_failed |= blitzdb_stream_list_pending(walk->stream, NULL, 0, &all, NULL, hash_pending, walk,
                                                     NULL) != BLITZDB_OK;
     return walk->has_failed;
 }
 
-static bool hash_stream(const struct bzx_entry *entry, struct bzx_fingerprint *print,
+static bool hash_stream(const struct bzx_entry *entry, struct bzx_fingerprint *fingerprint,
                         struct bzx_failure *failure) {
     blitzdb_value *value = bzx_stream_load(entry, failure);
     if (value == NULL)
         return false;
-    struct walk walk = {.stream = blitzdb_value_handle(value), .hashes = print->hashes};
+    struct walk walk = {.stream = blitzdb_value_handle(value), .hashes = fingerprint->hashes};
     blitzdb_stream_info info;
     bool is_hashed =
         blitzdb_stream_describe(walk.stream, NULL, 0, &info) == BLITZDB_OK &&
@@ -148,15 +149,15 @@ static bool hash_stream(const struct bzx_entry *entry, struct bzx_fingerprint *p
     blitzdb_value_destroy(value);
     if (!is_hashed)
         return bzx_fail_memory(failure);
-    print->length = info.length;
-    print->hashes[BZX_ASPECT_DETAILS] = mix_id(0, info.last_id);
+    fingerprint->length = info.length;
+    fingerprint->hashes[BZX_PART_DETAILS] = mix_id(0, info.last_id);
     if (*(const uint8_t *)entry->value != STREAM_WITHOUT_COUNTERS)
-        print->hashes[BZX_ASPECT_COUNTERS] = mix_id(info.added, info.max_removed_id) | 1;
+        fingerprint->hashes[BZX_PART_COUNTERS] = mix_id(info.added, info.max_removed_id) | 1;
     return true;
 }
 
 bool bzx_fingerprint_of(struct bzs_slice payload, int64_t expire_at_ms, struct bzx_packing *scratch,
-                        struct bzx_fingerprint *print_out, struct bzx_failure *failure) {
+                        struct bzx_fingerprint *fingerprint_out, struct bzx_failure *failure) {
     struct bzx_entry entry = {.expire_at_ms = expire_at_ms};
     blitzdb_rdb_value value;
     bool is_readable = blitzdb_rdb_verify(payload.data, payload.size, &value) == BLITZDB_OK;
@@ -170,16 +171,16 @@ bool bzx_fingerprint_of(struct bzs_slice payload, int64_t expire_at_ms, struct b
     if (is_readable && entry.type == BLITZDB_TYPE_JSON && !bzx_document_normalize(&entry, scratch, failure))
         return false;
     (void)bzx_entry_clamp_key(&entry);
-    *print_out = (struct bzx_fingerprint){.type = is_readable ? entry.type : BZX_TYPE_UNREADABLE,
-                                          .expire_at_ms = entry.expire_at_ms};
+    *fingerprint_out = (struct bzx_fingerprint){.type = is_readable ? entry.type : BZX_TYPE_UNREADABLE,
+                                                .expire_at_ms = entry.expire_at_ms};
     if (!is_readable)
-        print_out->hashes[BZX_ASPECT_CONTENTS] = mix(0, payload.data, payload.size);
+        fingerprint_out->hashes[BZX_PART_CONTENTS] = mix(0, payload.data, payload.size);
     else if (entry.type == BLITZDB_TYPE_STREAM)
-        return hash_stream(&entry, print_out, failure);
+        return hash_stream(&entry, fingerprint_out, failure);
     else if (entry.type == BLITZDB_TYPE_STRING || entry.type == BLITZDB_TYPE_JSON)
-        hash_string(&entry, print_out);
+        hash_string(&entry, fingerprint_out);
     else
-        hash_elements(&entry, print_out);
+        hash_elements(&entry, fingerprint_out);
     return true;
 }
 
@@ -199,19 +200,20 @@ static const char *type_name(uint32_t type) {
     return type == BZX_TYPE_UNREADABLE ? "key of an unsupported type" : blitzdb_type_name(type);
 }
 
-static const char *aspect_name(enum bzx_aspect aspect, uint32_t type) {
+static const char *part_name(enum bzx_value_part part, uint32_t type) {
     static const char *const names[] = {"contents",        "last id",
                                         "consumer groups", "pending entries",
                                         "delivery counts", "counts of added and deleted entries"};
-    if (aspect == BZX_ASPECT_DETAILS && type != BLITZDB_TYPE_STREAM)
+    if (part == BZX_PART_DETAILS && type != BLITZDB_TYPE_STREAM)
         return type == BLITZDB_TYPE_HASH ? "field expiries" : "scores";
-    return names[aspect];
+    return names[part];
 }
 
 static bool expiries_differ(const struct bzx_fingerprint *source, const struct bzx_fingerprint *target,
                             char *text_out) {
     int64_t gap_ms = target->expire_at_ms - source->expire_at_ms;
-    int64_t tolerance_ms = source->is_time_rough || target->is_time_rough ? ROUGH_TIME_MS : 0;
+    int64_t tolerance_ms =
+        source->is_expiry_approximate || target->is_expiry_approximate ? TTL_TOLERANCE_MS : 0;
     if ((source->expire_at_ms == 0) != (target->expire_at_ms == 0))
         return describe(text_out, "expiry only in the %s", source->expire_at_ms != 0 ? "source" : "target");
     return (gap_ms > tolerance_ms || gap_ms < -tolerance_ms) &&
@@ -231,10 +233,10 @@ bool bzx_fingerprints_differ(const struct bzx_fingerprint *source, const struct 
     if (source->length != target->length)
         return describe(text_out, "%s of length %" PRIu64 " in the source, %" PRIu64 " in the target", type,
                         source->length, target->length);
-    for (enum bzx_aspect aspect = 0; aspect < BZX_ASPECTS; aspect++) {
-        uint64_t one = source->hashes[aspect], other = target->hashes[aspect];
-        if (one != other && (aspect != BZX_ASPECT_COUNTERS || (one != 0 && other != 0)))
-            return describe(text_out, "%s with other %s", type, aspect_name(aspect, source->type));
+    for (enum bzx_value_part part = 0; part < BZX_PARTS; part++) {
+        uint64_t one = source->hashes[part], other = target->hashes[part];
+        if (one != other && (part != BZX_PART_COUNTERS || (one != 0 && other != 0)))
+            return describe(text_out, "%s with other %s", type, part_name(part, source->type));
     }
     return expiries_differ(source, target, text_out);
 }

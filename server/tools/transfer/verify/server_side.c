@@ -50,7 +50,7 @@ struct server_side {
 struct request {
     struct bzx_side_key *keys;
     size_t count;
-    struct bzx_fingerprint *prints;
+    struct bzx_fingerprint *fingerprints;
 };
 
 /* ---- Connections ---- */
@@ -242,7 +242,7 @@ static enum bzx_step scan(struct bzx_side *side, struct bzx_side_key **keys_out,
 struct query {
     bool (*append)(struct link *link, const struct bzx_side_key *key);
     bool (*take)(struct server_side *self, struct link *link, struct bzx_side_key *key,
-                 struct bzx_fingerprint *print_out);
+                 struct bzx_fingerprint *fingerprint_out);
 };
 
 static bool append_key(struct link *link, const char *command, const struct bzx_side_key *key) {
@@ -255,11 +255,11 @@ static bool append_exists(struct link *link, const struct bzx_side_key *key) {
 }
 
 static bool take_exists(struct server_side *self, struct link *link, struct bzx_side_key *key,
-                        struct bzx_fingerprint *print_out) {
+                        struct bzx_fingerprint *fingerprint_out) {
     int64_t count = 0;
     (void)key;
     bool is_taken = receive_integer(self, link, "EXISTS", &count);
-    print_out->type = count > 0;
+    fingerprint_out->type = count > 0;
     return is_taken;
 }
 
@@ -269,8 +269,8 @@ static bool append_size(struct link *link, const struct bzx_side_key *key) {
 }
 
 static bool take_size(struct server_side *self, struct link *link, struct bzx_side_key *key,
-                      struct bzx_fingerprint *print_out) {
-    (void)print_out;
+                      struct bzx_fingerprint *fingerprint_out) {
+    (void)fingerprint_out;
     if (key->value_bytes > 0)
         return true;
     struct bzt_reply *reply = receive(self, link, "MEMORY USAGE");
@@ -311,7 +311,7 @@ static bool take_expiry(struct server_side *self, struct link *link, int64_t *ex
 }
 
 static bool take_value(struct server_side *self, struct link *link, struct bzx_side_key *key,
-                       struct bzx_fingerprint *print_out) {
+                       struct bzx_fingerprint *fingerprint_out) {
     int64_t expire_at_ms = 0;
     (void)key;
     struct bzt_reply *reply = take_expiry(self, link, &expire_at_ms) ? receive(self, link, "DUMP") : NULL;
@@ -320,8 +320,8 @@ static bool take_value(struct server_side *self, struct link *link, struct bzx_s
     bool is_taken =
         reply != NULL && (reply->type != BZT_BULK ||
                           bzx_fingerprint_of((struct bzs_slice){reply->text, reply->size}, expire_at_ms,
-                                             &self->scratch, print_out, &self->error));
-    print_out->is_time_rough = !link->has_expire_time;
+                                             &self->scratch, fingerprint_out, &self->error));
+    fingerprint_out->is_expiry_approximate = !link->has_expire_time;
     bzt_reply_destroy(reply);
     return is_taken;
 }
@@ -346,8 +346,8 @@ static bool try_query(struct server_side *self, struct query query, struct reque
             return bzx_server_fail(link->client, &error, &self->error);
     for (size_t i = 0; i < request.count; i++) {
         struct link *link = link_of(self, &request.keys[i]);
-        request.prints[i] = (struct bzx_fingerprint){.type = BLITZDB_TYPE_NONE};
-        if (!link->lacks_keyspace && !query.take(self, link, &request.keys[i], &request.prints[i]))
+        request.fingerprints[i] = (struct bzx_fingerprint){.type = BLITZDB_TYPE_NONE};
+        if (!link->lacks_keyspace && !query.take(self, link, &request.keys[i], &request.fingerprints[i]))
             return false;
     }
     return true;
@@ -362,23 +362,23 @@ static bool run_query(struct server_side *self, struct query query, struct reque
 }
 
 static bool probe(struct bzx_side *side, struct bzx_side_key keys[], size_t count,
-                  struct bzx_fingerprint prints_out[], struct bzx_failure *failure) {
+                  struct bzx_fingerprint fingerprints_out[], struct bzx_failure *failure) {
     return run_query((struct server_side *)side, (struct query){append_exists, take_exists},
-                     (struct request){keys, count, prints_out}, failure);
+                     (struct request){keys, count, fingerprints_out}, failure);
 }
 
 /* The sizes are asked for first, so that a server never has to buffer many large values. */
 static bool read_keys(struct bzx_side *side, struct bzx_side_key keys[], size_t count,
-                      struct bzx_fingerprint prints_out[], struct bzx_failure *failure) {
+                      struct bzx_fingerprint fingerprints_out[], struct bzx_failure *failure) {
     struct server_side *self = (struct server_side *)side;
-    if (!run_query(self, (struct query){append_size, take_size}, (struct request){keys, count, prints_out},
-                   failure))
+    if (!run_query(self, (struct query){append_size, take_size},
+                   (struct request){keys, count, fingerprints_out}, failure))
         return false;
     for (size_t first = 0, end = 0; first < count; first = end) {
         for (size_t bytes = 0; end < count && bytes < FLIGHT_BYTES; end++)
             bytes += keys[end].value_bytes;
         if (!run_query(self, (struct query){append_value, take_value},
-                       (struct request){keys + first, end - first, prints_out + first}, failure))
+                       (struct request){keys + first, end - first, fingerprints_out + first}, failure))
             return false;
     }
     return true;

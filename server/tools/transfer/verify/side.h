@@ -28,10 +28,10 @@ struct bzx_side {
                           struct bzx_failure *failure);
     /** Makes the fingerprints of keys. */
     bool (*read)(struct bzx_side *side, struct bzx_side_key keys[], size_t count,
-                 struct bzx_fingerprint prints_out[], struct bzx_failure *failure);
+                 struct bzx_fingerprint fingerprints_out[], struct bzx_failure *failure);
     /** Works like `read`, but only sets the type, which is nonzero for each key that exists. */
     bool (*probe)(struct bzx_side *side, struct bzx_side_key keys[], size_t count,
-                  struct bzx_fingerprint prints_out[], struct bzx_failure *failure);
+                  struct bzx_fingerprint fingerprints_out[], struct bzx_failure *failure);
     /** Lists the libraries of one master. Returns ::BZX_STEP_END if the user may not read them. */
     enum bzx_step (*list_libraries)(struct bzx_side *side, size_t master, bzx_library_fn see, void *user,
                                     struct bzx_failure *failure);

@@ -39,7 +39,7 @@ struct comparison {
     size_t suspect_count, suspect_bytes;
     struct suspect suspects[SUSPECTS_MAX];
     struct bzx_side_key keys[BATCH_KEYS];
-    struct bzx_fingerprint source_prints[BATCH_KEYS], target_prints[BATCH_KEYS];
+    struct bzx_fingerprint source_fingerprints[BATCH_KEYS], target_fingerprints[BATCH_KEYS];
 };
 
 /* ---- Suspects ---- */
@@ -70,12 +70,12 @@ static void sort_suspects(struct comparison *self) {
 }
 
 static bool read_both(struct comparison *self, struct bzx_side_key keys[], size_t count) {
-    if (!self->source->read(self->source, keys, count, self->source_prints, self->failure) ||
-        !self->target->read(self->target, keys, count, self->target_prints, self->failure))
+    if (!self->source->read(self->source, keys, count, self->source_fingerprints, self->failure) ||
+        !self->target->read(self->target, keys, count, self->target_fingerprints, self->failure))
         return false;
     for (size_t i = 0; self->ignores_deliveries && i < count; i++)
-        self->source_prints[i].hashes[BZX_ASPECT_DELIVERIES] =
-            self->target_prints[i].hashes[BZX_ASPECT_DELIVERIES] = 0;
+        self->source_fingerprints[i].hashes[BZX_PART_DELIVERIES] =
+            self->target_fingerprints[i].hashes[BZX_PART_DELIVERIES] = 0;
     return true;
 }
 
@@ -100,7 +100,7 @@ static bool read_suspects(struct comparison *self, bool is_first) {
         if (!read_both(self, self->keys, count))
             return false;
         for (size_t i = 0; i < count; i++)
-            observe(&suspects[i], &self->source_prints[i], &self->target_prints[i], is_first);
+            observe(&suspects[i], &self->source_fingerprints[i], &self->target_fingerprints[i], is_first);
     }
     return true;
 }
@@ -109,7 +109,7 @@ static bool read_suspects(struct comparison *self, bool is_first) {
  * Checks a key that differed earlier, and reports the key if it still differs. Returns false if the key has
  * to be compared again before that can be decided.
  */
-static bool judge(struct comparison *self, const struct suspect *suspect, bool is_last) {
+static bool check_suspect(struct comparison *self, const struct suspect *suspect, bool is_last) {
     const struct bzx_side_key *key = &suspect->key;
     const struct bzx_entry entry = {
         .key = key->name.data, .key_size = key->name.size, .keyspace = key->keyspace};
@@ -138,7 +138,7 @@ static bool recheck_suspects(struct comparison *self) {
         if (!read_suspects(self, round == 1))
             return false;
         for (size_t i = 0; i < self->suspect_count; i++)
-            if (judge(self, &self->suspects[i], round == ROUNDS_MAX))
+            if (check_suspect(self, &self->suspects[i], round == ROUNDS_MAX))
                 release(&self->suspects[i]);
             else
                 self->suspects[kept++] = self->suspects[i];
@@ -164,9 +164,9 @@ static bool check_source_keys(struct comparison *self, struct bzx_side_key keys[
     if (!read_both(self, keys, count))
         return false;
     for (size_t i = 0; i < count; i++) {
-        self->source_keys += self->source_prints[i].type != BLITZDB_TYPE_NONE;
+        self->source_keys += self->source_fingerprints[i].type != BLITZDB_TYPE_NONE;
         self->bytes += keys[i].value_bytes;
-        if (bzx_fingerprints_differ(&self->source_prints[i], &self->target_prints[i], NULL) &&
+        if (bzx_fingerprints_differ(&self->source_fingerprints[i], &self->target_fingerprints[i], NULL) &&
             !add_suspect(self, keys[i]))
             return false;
     }
@@ -174,11 +174,11 @@ static bool check_source_keys(struct comparison *self, struct bzx_side_key keys[
 }
 
 static bool check_target_keys(struct comparison *self, struct bzx_side_key keys[], size_t count) {
-    if (!self->source->probe(self->source, keys, count, self->source_prints, self->failure))
+    if (!self->source->probe(self->source, keys, count, self->source_fingerprints, self->failure))
         return false;
     self->target_keys += count;
     for (size_t i = 0; i < count; i++)
-        if (self->source_prints[i].type == BLITZDB_TYPE_NONE && !add_suspect(self, keys[i]))
+        if (self->source_fingerprints[i].type == BLITZDB_TYPE_NONE && !add_suspect(self, keys[i]))
             return false;
     return true;
 }
