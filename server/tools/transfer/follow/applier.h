@@ -37,16 +37,16 @@ struct bzx_applier {
      * The libraries that full syncs have loaded. A FUNCTION command may change them, so it clears this set.
      */
     struct bzx_library_versions libraries;
-    /** A direct-mapped cache of the treatment of each command name (stream_command.c). */
+    /** A direct-mapped cache of the action for each command name (stream_command.c). */
     struct bzx_known_name {
         char name[BZX_KNOWN_NAME_SIZE];
-        uint8_t size, treatment;
+        uint8_t size, action;
     } names[BZX_KNOWN_NAMES];
 };
 
 /** Returns the group and the keyspace of the target to which a key belongs. */
-static inline struct bzx_destination bzx_applier_place(const struct bzx_applier *applier, unsigned keyspace,
-                                                       struct bzs_slice key) {
+static inline struct bzx_destination bzx_applier_destination(const struct bzx_applier *applier,
+                                                             unsigned keyspace, struct bzs_slice key) {
     bool is_sharded = bzx_deployment_is_sharded(applier->deployment);
     return (struct bzx_destination){
         is_sharded ? bzx_deployment_group_of(applier->deployment, key.data, key.size) : 0, keyspace};
@@ -62,7 +62,7 @@ static inline bool bzx_applier_is_of_shard(const struct bzx_applier *applier, si
 /** Deletes a key in the target. */
 static inline bool bzx_applier_delete(struct bzx_applier *applier, unsigned keyspace, struct bzs_slice key) {
     const struct bzs_slice words[] = {{"UNLINK", 6}, key};
-    return bzx_writer_add(applier->writer, bzx_applier_place(applier, keyspace, key), words, 2);
+    return bzx_writer_add(applier->writer, bzx_applier_destination(applier, keyspace, key), words, 2);
 }
 
 #endif

@@ -24,7 +24,7 @@ struct batch {
 };
 
 /* The connection to one group, with a ring of the batches that await their replies and the open batch. */
-struct lane {
+struct send_queue {
     struct bzt_client *client; /* It is NULL between two connections. */
     struct batch batches[WINDOW + 1];
     size_t first, count;
@@ -42,19 +42,19 @@ struct bzx_writer {
     char id[BZS_DECIMAL_SIZE + 1];
     uint64_t tickets, connections;
     bool has_gap;
-    unsigned lane_count;
-    struct lane lanes[];
+    unsigned group_count;
+    struct send_queue queues[];
 };
 
 struct bzx_writer *bzx_writer_create(struct bzx_deployment *deployment, struct bzx_tally *tally,
                                      struct progress_line *line, struct bzx_failure *failure) {
     unsigned count = bzx_deployment_count(deployment);
-    struct bzx_writer *writer = calloc(1, sizeof *writer + count * sizeof *writer->lanes);
+    struct bzx_writer *writer = calloc(1, sizeof *writer + count * sizeof *writer->queues);
     if (writer == NULL) {
         (void)bzx_fail_memory(failure);
         return NULL;
     }
-    *writer = (struct bzx_writer){deployment, tally, line, failure, .lane_count = count};
+    *writer = (struct bzx_writer){deployment, tally, line, failure, .group_count = count};
     struct bzs_hash_key random;
     bzs_hash_key_init(&random);
     (void)bzs_format_integer((int64_t)(bzs_hash(&random, "", 0) >> 2) + 1, writer->id);
@@ -62,10 +62,10 @@ struct bzx_writer *bzx_writer_create(struct bzx_deployment *deployment, struct b
 }
 
 void bzx_writer_destroy(struct bzx_writer *writer) {
-    for (unsigned group = 0; writer != NULL && group < writer->lane_count; group++) {
-        bzt_client_close(writer->lanes[group].client);
+    for (unsigned group = 0; writer != NULL && group < writer->group_count; group++) {
+        bzt_client_close(writer->queues[group].client);
         for (size_t i = 0; i <= WINDOW; i++)
-            bzx_byte_buffer_deinit(&writer->lanes[group].batches[i].commands);
+            bzx_byte_buffer_deinit(&writer->queues[group].batches[i].commands);
     }
     free(writer);
 }
@@ -80,61 +80,62 @@ uint64_t bzx_writer_connections(const struct bzx_writer *writer) {
 
 /* ---- Connections ---- */
 
-static void disconnect(struct lane *lane) {
-    bzt_client_close(lane->client);
-    lane->client = NULL;
-    lane->sent_count = 0;
+static void disconnect(struct send_queue *queue) {
+    bzt_client_close(queue->client);
+    queue->client = NULL;
+    queue->sent_count = 0;
 }
 
 /* Gives up the connection, and pauses before the next one. Returns false if the run has to end. */
-static bool back_off(struct bzx_writer *writer, struct lane *lane, const char *reason) {
-    disconnect(lane);
-    if (!lane->is_down) {
+static bool back_off(struct bzx_writer *writer, struct send_queue *queue, const char *reason) {
+    disconnect(queue);
+    if (!queue->is_down) {
         progress_line_clear(writer->line);
         (void)fprintf(stderr, "target: %s; reconnecting\n", reason);
     }
-    lane->is_down = true;
+    queue->is_down = true;
     return !bzt_interrupt_wait(RETRY_PAUSE_MS) || bzx_fail_stopped(writer->failure);
 }
 
-static bool ensure_connection(struct bzx_writer *writer, struct lane *lane) {
-    while (lane->client == NULL) {
+static bool ensure_connection(struct bzx_writer *writer, struct send_queue *queue) {
+    while (queue->client == NULL) {
         struct bzx_failure failure = {BZX_EXIT_OK, ""};
-        lane->client = bzx_deployment_connect(writer->deployment, (unsigned)(lane - writer->lanes), &failure);
-        if (lane->client == NULL && !back_off(writer, lane, failure.text))
+        queue->client =
+            bzx_deployment_connect(writer->deployment, (unsigned)(queue - writer->queues), &failure);
+        if (queue->client == NULL && !back_off(writer, queue, failure.text))
             return false;
-        if (lane->client != NULL && bzx_deployment_is_replicated(writer->deployment))
-            bzt_client_set_timeout(lane->client, LEADER_TIMEOUT_MS);
-        writer->connections += lane->client != NULL;
+        if (queue->client != NULL && bzx_deployment_is_replicated(writer->deployment))
+            bzt_client_set_timeout(queue->client, LEADER_TIMEOUT_MS);
+        writer->connections += queue->client != NULL;
     }
     return true;
 }
 
 /* Returns the reply. If the command has to be sent again, it returns NULL, and the error says why. */
-static struct bzt_reply *accept_reply(struct bzx_writer *writer, struct lane *lane, struct bzt_reply *reply,
-                                      struct bzt_error *error) {
+static struct bzt_reply *accept_reply(struct bzx_writer *writer, struct send_queue *queue,
+                                      struct bzt_reply *reply, struct bzt_error *error) {
     if (reply != NULL && bzx_deployment_should_retry(reply)) {
-        (void)bzt_error_set(error, "%s replied %.200s", bzt_client_name(lane->client), reply->text);
+        (void)bzt_error_set(error, "%s replied %.200s", bzt_client_name(queue->client), reply->text);
         bzt_reply_destroy(reply);
         return NULL;
     }
-    if (reply != NULL && lane->is_down) {
+    if (reply != NULL && queue->is_down) {
         progress_line_clear(writer->line);
-        (void)fprintf(stderr, "target: continuing with %s\n", bzt_client_name(lane->client));
-        lane->is_down = false;
+        (void)fprintf(stderr, "target: continuing with %s\n", bzt_client_name(queue->client));
+        queue->is_down = false;
     }
     return reply;
 }
 
 /* Checks and destroys the reply to a step of IMPORT. */
-static bool check_step(struct bzx_writer *writer, const struct lane *lane, struct bzt_reply *reply) {
+static bool check_step(struct bzx_writer *writer, const struct send_queue *queue, struct bzt_reply *reply) {
     bool is_applied = reply->type == BZT_INTEGER;
     if (is_applied)
         writer->tally->clamped += (uint64_t)reply->integer;
     else if (bzt_reply_is_error(reply, "IMPORTGAP"))
         writer->has_gap = true;
     else
-        (void)bzx_fail(writer->failure, BZX_EXIT_FAILED, "%.200s: %.500s%s", bzt_client_name(lane->client),
+        (void)bzx_fail(writer->failure, BZX_EXIT_FAILED, "%.200s: %.500s%s", bzt_client_name(queue->client),
                        reply->type == BZT_ERROR ? reply->text : "unexpected reply to IMPORT",
                        reply->type == BZT_ERROR && strstr(reply->text, "DB index is out of range") != NULL
                            ? "; give the target as many `databases` as the source has"
@@ -145,22 +146,22 @@ static bool check_step(struct bzx_writer *writer, const struct lane *lane, struc
 
 /* ---- Batches ---- */
 
-static struct batch *batch_at(struct lane *lane, size_t index) {
-    return &lane->batches[(lane->first + index) % (WINDOW + 1)];
+static struct batch *batch_at(struct send_queue *queue, size_t index) {
+    return &queue->batches[(queue->first + index) % (WINDOW + 1)];
 }
 
 /* Queues the batches that have not been sent on the current connection. */
-static bool append_batches(struct bzx_writer *writer, struct lane *lane) {
-    for (; lane->sent_count < lane->count; lane->sent_count++) {
+static bool append_batches(struct bzx_writer *writer, struct send_queue *queue) {
+    for (; queue->sent_count < queue->count; queue->sent_count++) {
         char sequence[BZS_DECIMAL_SIZE];
-        const struct bzx_byte_buffer *commands = &batch_at(lane, lane->sent_count)->commands;
+        const struct bzx_byte_buffer *commands = &batch_at(queue, queue->sent_count)->commands;
         const struct bzt_slice words[] = {
             {"IMPORT", 6},
             {"APPLY", 5},
             {writer->id, strlen(writer->id)},
-            {sequence, bzs_format_integer(lane->applied + 1 + (int64_t)lane->sent_count, sequence)},
+            {sequence, bzs_format_integer(queue->applied + 1 + (int64_t)queue->sent_count, sequence)},
             {commands->data, commands->size}};
-        if (!bzt_client_append(lane->client, 5, words))
+        if (!bzt_client_append(queue->client, 5, words))
             return bzx_fail_memory(writer->failure);
     }
     return true;
@@ -168,78 +169,79 @@ static bool append_batches(struct bzx_writer *writer, struct lane *lane) {
 
 /* Sends the batches and takes the replies that have arrived. It waits until at most `left` are outstanding.
  */
-static bool exchange(struct bzx_writer *writer, struct lane *lane, size_t left) {
-    while (lane->count > 0) {
+static bool exchange(struct bzx_writer *writer, struct send_queue *queue, size_t left) {
+    while (queue->count > 0) {
         struct bzt_error error = {""};
         struct bzt_reply *reply = NULL;
-        if (!ensure_connection(writer, lane) || !append_batches(writer, lane))
+        if (!ensure_connection(writer, queue) || !append_batches(writer, queue))
             return false;
-        if (lane->count > left)
-            reply = bzt_client_read(lane->client, &error);
-        else if (bzt_client_next(lane->client, 0, &reply, &error) == BZT_TIMED_OUT)
+        if (queue->count > left)
+            reply = bzt_client_read(queue->client, &error);
+        else if (bzt_client_next(queue->client, 0, &reply, &error) == BZT_TIMED_OUT)
             return true;
-        reply = accept_reply(writer, lane, reply, &error);
-        if (reply == NULL ? !back_off(writer, lane, error.text) : !check_step(writer, lane, reply))
+        reply = accept_reply(writer, queue, reply, &error);
+        if (reply == NULL ? !back_off(writer, queue, error.text) : !check_step(writer, queue, reply))
             return false;
         if (reply == NULL)
             continue;
-        bzx_byte_buffer_clear(&batch_at(lane, 0)->commands, 4 * BATCH_BYTES);
-        lane->first = (lane->first + 1) % (WINDOW + 1);
-        lane->count--;
-        lane->sent_count--;
-        lane->applied++;
+        bzx_byte_buffer_clear(&batch_at(queue, 0)->commands, 4 * BATCH_BYTES);
+        queue->first = (queue->first + 1) % (WINDOW + 1);
+        queue->count--;
+        queue->sent_count--;
+        queue->applied++;
     }
     return true;
 }
 
-static bool send_open_batch(struct bzx_writer *writer, struct lane *lane) {
-    struct batch *open = batch_at(lane, lane->count);
+static bool send_open_batch(struct bzx_writer *writer, struct send_queue *queue) {
+    struct batch *open = batch_at(queue, queue->count);
     if (open->commands.size > 0) {
         open->ticket = ++writer->tickets;
-        lane->count++;
+        queue->count++;
     }
-    return exchange(writer, lane, WINDOW - 1);
+    return exchange(writer, queue, WINDOW - 1);
 }
 
 /* Returns the open batch, in which the keyspace is selected, or NULL if memory ran out. */
-static struct bzx_byte_buffer *open_batch(struct lane *lane, unsigned keyspace) {
-    struct bzx_byte_buffer *commands = &batch_at(lane, lane->count)->commands;
-    if (commands->size > 0 && lane->keyspace == keyspace)
+static struct bzx_byte_buffer *open_batch(struct send_queue *queue, unsigned keyspace) {
+    struct bzx_byte_buffer *commands = &batch_at(queue, queue->count)->commands;
+    if (commands->size > 0 && queue->keyspace == keyspace)
         return commands;
     char number[BZS_DECIMAL_SIZE];
     const struct bzs_slice select[] = {{"SELECT", 6}, {number, bzs_format_integer(keyspace, number)}};
-    lane->keyspace = keyspace;
+    queue->keyspace = keyspace;
     return bzx_command_encode(commands, select, 2) ? commands : NULL;
 }
 
 bool bzx_writer_add(struct bzx_writer *writer, struct bzx_destination to, const struct bzs_slice words[],
                     size_t count) {
-    struct lane *lane = &writer->lanes[to.group];
-    struct bzx_byte_buffer *commands = open_batch(lane, to.keyspace);
+    struct send_queue *queue = &writer->queues[to.group];
+    struct bzx_byte_buffer *commands = open_batch(queue, to.keyspace);
     if (commands == NULL || !bzx_command_encode(commands, words, count))
         return bzx_fail_memory(writer->failure);
-    return commands->size < BATCH_BYTES || send_open_batch(writer, lane);
+    return commands->size < BATCH_BYTES || send_open_batch(writer, queue);
 }
 
 bool bzx_writer_add_raw(struct bzx_writer *writer, struct bzx_destination to, struct bzs_slice command) {
-    struct lane *lane = &writer->lanes[to.group];
-    struct bzx_byte_buffer *commands = open_batch(lane, to.keyspace);
+    struct send_queue *queue = &writer->queues[to.group];
+    struct bzx_byte_buffer *commands = open_batch(queue, to.keyspace);
     if (commands == NULL || !bzx_byte_buffer_append(commands, command.data, command.size))
         return bzx_fail_memory(writer->failure);
-    return commands->size < BATCH_BYTES || send_open_batch(writer, lane);
+    return commands->size < BATCH_BYTES || send_open_batch(writer, queue);
 }
 
 bool bzx_writer_send(struct bzx_writer *writer, uint64_t *ticket_out) {
-    for (unsigned group = 0; group < writer->lane_count; group++)
-        if (!send_open_batch(writer, &writer->lanes[group]))
+    for (unsigned group = 0; group < writer->group_count; group++)
+        if (!send_open_batch(writer, &writer->queues[group]))
             return false;
     *ticket_out = writer->tickets;
     return true;
 }
 
 bool bzx_writer_has_applied(const struct bzx_writer *writer, uint64_t ticket) {
-    for (const struct lane *lane = writer->lanes; lane < writer->lanes + writer->lane_count; lane++)
-        if (lane->count > 0 && lane->batches[lane->first].ticket <= ticket)
+    for (const struct send_queue *queue = writer->queues; queue < writer->queues + writer->group_count;
+         queue++)
+        if (queue->count > 0 && queue->batches[queue->first].ticket <= ticket)
             return false;
     return true;
 }
@@ -247,8 +249,8 @@ bool bzx_writer_has_applied(const struct bzx_writer *writer, uint64_t ticket) {
 bool bzx_writer_drain(struct bzx_writer *writer) {
     uint64_t ticket = 0;
     bool is_done = bzx_writer_send(writer, &ticket);
-    for (unsigned group = 0; is_done && group < writer->lane_count; group++)
-        is_done = exchange(writer, &writer->lanes[group], 0);
+    for (unsigned group = 0; is_done && group < writer->group_count; group++)
+        is_done = exchange(writer, &writer->queues[group], 0);
     return is_done;
 }
 
@@ -265,24 +267,25 @@ static struct bzt_reply *read_after_select(struct bzt_client *client, struct bzt
 
 struct bzt_reply *bzx_writer_call(struct bzx_writer *writer, struct bzx_destination to,
                                   const struct bzs_slice words[], size_t count) {
-    struct lane *lane = &writer->lanes[to.group];
+    struct send_queue *queue = &writer->queues[to.group];
     struct bzt_slice argv[CALL_WORDS_MAX] = {{NULL, 0}};
     char keyspace[BZS_DECIMAL_SIZE + 1] = "";
     (void)bzs_format_integer(to.keyspace, keyspace);
     count = count < CALL_WORDS_MAX ? count : CALL_WORDS_MAX;
     for (size_t i = 0; i < count; i++)
         argv[i] = (struct bzt_slice){words[i].data, words[i].size};
-    if (!send_open_batch(writer, lane) || !exchange(writer, lane, 0))
+    if (!send_open_batch(writer, queue) || !exchange(writer, queue, 0))
         return NULL;
-    while (ensure_connection(writer, lane)) {
+    while (ensure_connection(writer, queue)) {
         struct bzt_error error = {""};
-        if (!bzt_client_append_words(lane->client, "SELECT", keyspace, NULL) ||
-            !bzt_client_append(lane->client, count, argv)) {
+        if (!bzt_client_append_words(queue->client, "SELECT", keyspace, NULL) ||
+            !bzt_client_append(queue->client, count, argv)) {
             (void)bzx_fail_memory(writer->failure);
             break;
         }
-        struct bzt_reply *reply = accept_reply(writer, lane, read_after_select(lane->client, &error), &error);
-        if (reply != NULL || !back_off(writer, lane, error.text))
+        struct bzt_reply *reply =
+            accept_reply(writer, queue, read_after_select(queue->client, &error), &error);
+        if (reply != NULL || !back_off(writer, queue, error.text))
             return reply;
     }
     return NULL;
@@ -305,29 +308,29 @@ struct bzt_reply *bzx_writer_call_write(struct bzx_writer *writer, struct bzx_de
 
 /* Sends IMPORT BEGIN or IMPORT END, with the sequence number after the last batch. */
 static bool call_step(struct bzx_writer *writer, unsigned group, const char *name) {
-    struct lane *lane = &writer->lanes[group];
+    struct send_queue *queue = &writer->queues[group];
     char sequence[BZS_DECIMAL_SIZE];
     const struct bzs_slice words[] = {{"IMPORT", 6},
                                       bzs_slice_of(name),
                                       bzs_slice_of(writer->id),
-                                      {sequence, bzs_format_integer(lane->applied + 1, sequence)}};
+                                      {sequence, bzs_format_integer(queue->applied + 1, sequence)}};
     struct bzt_reply *reply = bzx_writer_call(writer, (struct bzx_destination){group, 0}, words, 4);
-    return reply != NULL && check_step(writer, lane, reply);
+    return reply != NULL && check_step(writer, queue, reply);
 }
 
 bool bzx_writer_begin(struct bzx_writer *writer) {
     writer->has_gap = false;
-    for (unsigned group = 0; group < writer->lane_count; group++) {
-        struct lane *lane = &writer->lanes[group];
-        disconnect(lane);
+    for (unsigned group = 0; group < writer->group_count; group++) {
+        struct send_queue *queue = &writer->queues[group];
+        disconnect(queue);
         /* The numbers of the discarded steps are not used again, because those steps may still arrive. */
-        lane->applied += (int64_t)lane->count + 1;
-        lane->count = 0;
+        queue->applied += (int64_t)queue->count + 1;
+        queue->count = 0;
         for (size_t i = 0; i <= WINDOW; i++)
-            lane->batches[i].commands.size = 0;
+            queue->batches[i].commands.size = 0;
         if (!call_step(writer, group, "BEGIN"))
             return false;
-        lane->applied++;
+        queue->applied++;
     }
     return true;
 }
@@ -352,7 +355,7 @@ bool bzx_writer_end(struct bzx_writer *writer) {
     if (!bzx_writer_drain(writer))
         return false;
     progress_line_clear(writer->line);
-    for (unsigned group = 0; group < writer->lane_count; group++)
+    for (unsigned group = 0; group < writer->group_count; group++)
         if (!call_step(writer, group, "END"))
             return false;
     /* A server that was restarted before the sync may have lost batches. Repeating END detects that. */

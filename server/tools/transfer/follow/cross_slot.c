@@ -46,7 +46,7 @@ static bool split(struct bzx_applier *applier, struct bzx_aof_command command, c
                   size_t step) {
     for (size_t i = 1; i + step <= command.argc; i += step) {
         const struct bzs_slice words[] = {bzs_slice_of(name), command.argv[i], command.argv[i + step - 1]};
-        if (!bzx_writer_add(applier->writer, bzx_applier_place(applier, 0, words[1]), words, 1 + step))
+        if (!bzx_writer_add(applier->writer, bzx_applier_destination(applier, 0, words[1]), words, 1 + step))
             return false;
     }
     return true;
@@ -62,7 +62,8 @@ bool bzx_cross_slot_run(struct bzx_applier *applier, struct bzs_replay *replay,
 
 static struct bzt_reply *read_key(struct bzx_applier *applier, const char *name, struct bzs_slice key) {
     const struct bzs_slice words[] = {{"IMPORT", 6}, {"READ", 4}, bzs_slice_of(name), key};
-    struct bzt_reply *reply = bzx_writer_call(applier->writer, bzx_applier_place(applier, 0, key), words, 4);
+    struct bzt_reply *reply =
+        bzx_writer_call(applier->writer, bzx_applier_destination(applier, 0, key), words, 4);
     if (reply == NULL || reply->type != BZT_ERROR)
         return reply;
     (void)bzx_fail(applier->failure, BZX_EXIT_FAILED, "cannot read a key of the target: %.500s", reply->text);
@@ -119,8 +120,8 @@ static bool write_back(struct bzx_applier *applier, struct bzs_slice key, enum b
         return status == BLITZDB_NOT_FOUND ? bzx_applier_delete(applier, 0, key)
                                            : bzx_fail_memory(applier->failure);
     compose(&restore, key, (struct bzs_slice){payload, size}, expire_at_ms);
-    bool is_added =
-        bzx_writer_add(applier->writer, bzx_applier_place(applier, 0, key), restore.words, RESTORE_WORDS);
+    bool is_added = bzx_writer_add(applier->writer, bzx_applier_destination(applier, 0, key), restore.words,
+                                   RESTORE_WORDS);
     blitzdb_free(db, payload);
     return is_added;
 }
@@ -156,8 +157,8 @@ static unsigned written_keyspace(struct bzx_aof_command command) {
 static bool move_member(struct bzx_applier *applier, const struct bzs_slice argv[]) {
     const struct bzs_slice remove[] = {{"SREM", 4}, argv[1], argv[3]},
                            add[] = {{"SADD", 4}, argv[2], argv[3]};
-    return bzx_writer_add(applier->writer, bzx_applier_place(applier, 0, argv[1]), remove, 3) &&
-           bzx_writer_add(applier->writer, bzx_applier_place(applier, 0, argv[2]), add, 3);
+    return bzx_writer_add(applier->writer, bzx_applier_destination(applier, 0, argv[1]), remove, 3) &&
+           bzx_writer_add(applier->writer, bzx_applier_destination(applier, 0, argv[2]), add, 3);
 }
 
 bool bzx_cross_slot_apply(struct bzx_applier *applier, struct bzx_aof_command command,

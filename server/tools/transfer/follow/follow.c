@@ -84,11 +84,11 @@ static struct bzx_topology *discover_again(struct bzx_work *work) {
 
 /* Follows the source until the import has ended or failed. It may replace the topology. */
 static bool follow_source(struct bzx_work *work, struct bzx_applier *applier, struct bzx_topology **topology,
-                          struct bzx_follower_history *history) {
+                          struct bzx_follower_state *state) {
     bzx_follower_catch_signals();
     while (*topology != NULL) {
         applier->topology = *topology;
-        if (bzx_follower_run(applier, history))
+        if (bzx_follower_run(applier, state))
             return true;
         if (work->failure.exit != BZX_EXIT_OK)
             return false;
@@ -102,15 +102,14 @@ static bool follow_source(struct bzx_work *work, struct bzx_applier *applier, st
     return false;
 }
 
-static void import(struct bzx_work *work, struct bzx_topology **topology,
-                   struct bzx_follower_history *history) {
+static void import(struct bzx_work *work, struct bzx_topology **topology, struct bzx_follower_state *state) {
     struct bzx_applier applier = {.deployment = work->deployment,
                                   .tally = &work->tally,
                                   .line = &work->progress.line,
                                   .failure = &work->failure};
     bzx_progress_begin(&work->progress, "following", "keys", work->options.is_quiet);
     applier.writer = bzx_writer_create(work->deployment, applier.tally, applier.line, applier.failure);
-    if (applier.writer != NULL && follow_source(work, &applier, topology, history) &&
+    if (applier.writer != NULL && follow_source(work, &applier, topology, state) &&
         bzx_left_out_report(&applier))
         bzx_target_report_evictions(work->deployment, &work->baseline, "repeat the run into an empty target",
                                     &work->tally);
@@ -127,12 +126,12 @@ static void import(struct bzx_work *work, struct bzx_topology **topology,
 }
 
 /* Prints the summary, verifies if the user has asked for it, and returns true if something was left out. */
-static bool conclude(struct bzx_work *work, const struct bzx_follower_history *history) {
+static bool conclude(struct bzx_work *work, const struct bzx_follower_state *state) {
     bool is_incomplete = bzx_tally_skipped(&work->tally) > 0 || work->tally.needs_attention;
     if (!work->options.is_quiet || is_incomplete) {
         bzx_tally_print(&work->tally, stderr, "imported", progress_line_seconds(&work->progress.line));
-        (void)fprintf(stderr, "applied %" PRIu64 " command%s; the import is finished\n", history->commands,
-                      history->commands == 1 ? "" : "s");
+        (void)fprintf(stderr, "applied %" PRIu64 " command%s; the import is finished\n", state->commands,
+                      state->commands == 1 ? "" : "s");
     }
     bzx_tally_print_notice(&work->tally, stderr);
     work->tally = (struct bzx_tally){0};
@@ -141,22 +140,22 @@ static bool conclude(struct bzx_work *work, const struct bzx_follower_history *h
 }
 
 int bzx_follow(struct bzx_work *work) {
-    struct bzx_follower_history history = {false, 0};
+    struct bzx_follower_state state = {false, 0};
     struct bzx_topology *topology = NULL;
     if (check_options(work) && bzx_work_prepare(work, &work->options.from, true))
         topology = bzx_topology_discover(&work->options.from, work->options.from_master, &work->failure);
     if (topology != NULL && bzx_topology_can_be_followed(topology, &work->failure) &&
-        admit_target(work, &history.target_has_keys))
-        import(work, &topology, &history);
+        admit_target(work, &state.target_has_keys))
+        import(work, &topology, &state);
     if (topology != NULL && work->options.verifies && work->failure.exit == BZX_EXIT_OK)
         bzx_topology_leave(topology, &work->options.from);
     else
         bzx_topology_destroy(topology);
-    if (work->failure.exit != BZX_EXIT_OK && history.target_has_keys)
+    if (work->failure.exit != BZX_EXIT_OK && state.target_has_keys)
         (void)fprintf(
             stderr,
             "blitzdb-cli import: the target is incomplete; the same command with --replace starts again\n");
-    bool is_incomplete = work->failure.exit == BZX_EXIT_OK && conclude(work, &history);
+    bool is_incomplete = work->failure.exit == BZX_EXIT_OK && conclude(work, &state);
     int status = bzx_work_close(work);
     return status == BZX_EXIT_OK && is_incomplete ? BZX_EXIT_INCOMPLETE : status;
 }

@@ -30,15 +30,15 @@ struct master {
     struct bzx_stream_state stream;
     bool has_keys, is_loaded;       /* A full sync has begun; the latest RDB was read to its end. */
     uint64_t read, marked, applied; /* offsets; the follower's ticket covers the stream up to `marked` */
-    bool has_goal;
-    uint64_t goal, goal_syncs; /* the probe's offset, and the link's sync count at that time */
-    struct bzt_error obstacle; /* why the master's offset could not be read, or empty */
-    uint64_t resumptions;      /* the partial syncs that have been reported */
+    bool has_probe_offset;
+    uint64_t probe_offset, probe_syncs; /* the probe's offset, and the link's sync count at that time */
+    struct bzt_error probe_error;       /* why the master's offset could not be read, or empty */
+    uint64_t resumptions;               /* the partial syncs that have been reported */
 };
 
 struct follower {
     struct bzx_applier *applier;
-    struct bzx_follower_history *history;
+    struct bzx_follower_state *state;
     struct master *masters;
     struct pollfd *polls;
     size_t count;
@@ -107,8 +107,8 @@ static bool find_old_libraries(struct bzx_applier *applier) {
  */
 static bool delete_old_keys(struct follower *self, struct master *master) {
     struct bzx_applier *applier = self->applier;
-    bool deletes_all = !self->has_begun && self->history->target_has_keys;
-    self->history->target_has_keys = true;
+    bool deletes_all = !self->has_begun && self->state->target_has_keys;
+    self->state->target_has_keys = true;
     if (!self->has_begun && !bzx_writer_begin(applier->writer))
         return false;
     self->has_begun = true;
@@ -164,7 +164,7 @@ static bool sync_fully(struct follower *self, struct master *master) {
     say(self,
         master->has_keys ? "%s cannot continue its stream; copying its keys again" : "copying the keys of %s",
         bzx_link_status(master->link).master);
-    master->is_loaded = master->has_goal = master->stream.in_transaction = self->is_caught_up = false;
+    master->is_loaded = master->has_probe_offset = master->stream.in_transaction = self->is_caught_up = false;
     master->read = master->marked = master->applied = 0;
     if (!delete_old_keys(self, master))
         return false;
@@ -196,7 +196,7 @@ static bool take_turn(struct follower *self, struct master *master, bool *is_bus
                    bzx_fail(self->applier->failure, failure.exit, "%s", failure.text);
         if (!command.is_control && !bzx_stream_command_apply(self->applier, &master->stream, &command))
             return false;
-        self->history->commands += !command.is_control;
+        self->state->commands += !command.is_control;
         master->read = command.end_offset;
     }
     *is_busy_out = true;
@@ -223,29 +223,30 @@ static void acknowledge(struct follower *self, uint64_t ticket) {
 /* ---- The lag ---- */
 
 /* Asks a master for its offset. If that fails during the cut-over, it tells the user each new reason once. */
-static bool ask_goal(struct follower *self, struct master *master) {
+static bool fetch_probe_offset(struct follower *self, struct master *master) {
     struct bzt_error error = {""};
-    const bool has_goal = bzx_link_master_offset(master->link, &master->goal, &error);
+    const bool has_probe_offset = bzx_link_master_offset(master->link, &master->probe_offset, &error);
     if (!self->is_stopping)
-        return has_goal;
-    if (!has_goal && strcmp(error.text, master->obstacle.text) != 0) {
+        return has_probe_offset;
+    if (!has_probe_offset && strcmp(error.text, master->probe_error.text) != 0) {
         progress_line_clear(self->applier->line);
         (void)fprintf(stderr, "the import cannot finish yet: %s\n", error.text);
     }
-    master->obstacle = error;
-    return has_goal;
+    master->probe_error = error;
+    return has_probe_offset;
 }
 
 /* After a failover the new master may have a lower offset, so a link that has reconnected is asked again. */
-static bool has_reached_goal(struct follower *self, struct master *master) {
+static bool has_reached_probe_offset(struct follower *self, struct master *master) {
     const struct bzx_link_status status = bzx_link_status(master->link);
     uint64_t syncs = status.full_syncs + status.partial_syncs;
     if (!master->is_loaded)
         return false;
-    if (!master->has_goal || (master->goal_syncs != syncs && master->applied < master->goal))
-        master->has_goal = status.is_connected && ask_goal(self, master);
-    master->goal_syncs = syncs;
-    return master->has_goal && master->applied >= master->goal && !master->stream.in_transaction;
+    if (!master->has_probe_offset || (master->probe_syncs != syncs && master->applied < master->probe_offset))
+        master->has_probe_offset = status.is_connected && fetch_probe_offset(self, master);
+    master->probe_syncs = syncs;
+    return master->has_probe_offset && master->applied >= master->probe_offset &&
+           !master->stream.in_transaction;
 }
 
 /* Returns true if a probe has just been completed. */
@@ -255,12 +256,12 @@ static bool probe(struct follower *self) {
         if (!self->is_stopping && self->is_caught_up && now_ms - self->probe_ms < PROBE_PERIOD_MS)
             return false;
         for (size_t i = 0; i < self->count; i++)
-            self->masters[i].has_goal = false;
+            self->masters[i].has_probe_offset = false;
         self->probe_ms = now_ms;
     }
     self->is_probing = false;
     for (size_t i = 0; i < self->count; i++)
-        self->is_probing |= !has_reached_goal(self, &self->masters[i]);
+        self->is_probing |= !has_reached_probe_offset(self, &self->masters[i]);
     int64_t age_ms = bzs_clock_ms(CLOCK_MONOTONIC) - self->probe_ms;
     self->lag_ms = self->is_probing && self->lag_ms > age_ms ? self->lag_ms : age_ms;
     return !self->is_probing;
@@ -277,16 +278,16 @@ static void show_lag(struct follower *self, bool is_measured) {
     }
     if (!progress_line_is_due(line))
         return;
-    char detail[PROGRESS_LINE_SIZE], trouble[160] = "";
+    char detail[PROGRESS_LINE_SIZE], link_error[160] = "";
     uint64_t waiting = 0;
     for (size_t i = 0; i < self->count; i++) {
         const struct bzx_link_status status = bzx_link_status(self->masters[i].link);
         waiting += status.spooled_bytes;
         if (!status.is_connected)
-            (void)snprintf(trouble, sizeof trouble, "; reconnecting: %.130s", status.error.text);
+            (void)snprintf(link_error, sizeof link_error, "; reconnecting: %.130s", status.error.text);
     }
     (void)snprintf(detail, sizeof detail, "lag %" PRId64 " ms, %.1f MB waiting, %" PRIu64 " commands%s",
-                   self->lag_ms, (double)waiting / 1e6, self->history->commands, trouble);
+                   self->lag_ms, (double)waiting / 1e6, self->state->commands, link_error);
     line->what = self->has_begun ? "following" : "waiting for the source";
     progress_line_show(line, -1, detail);
 }
@@ -311,7 +312,7 @@ static bool deletes_persistent_data(struct bzx_applier *applier, const struct bz
     const struct bzs_slice words[] = {
         bzs_slice_of(is_field ? "HPTTL" : "PTTL"), key, {"FIELDS", 6}, {"1", 1}, last};
     struct bzt_reply *reply = bzx_writer_call(
-        applier->writer, bzx_applier_place(applier, command->keyspace, key), words, is_field ? 5 : 2);
+        applier->writer, bzx_applier_destination(applier, command->keyspace, key), words, is_field ? 5 : 2);
     const struct bzt_reply *ttl =
         reply != NULL && reply->type == BZT_ARRAY && reply->count > 0 ? reply->elements : reply;
     const bool is_persistent = ttl != NULL && ttl->type == BZT_INTEGER && ttl->integer == -1;
@@ -420,8 +421,8 @@ static bool open_links(struct follower *self) {
     return true;
 }
 
-bool bzx_follower_run(struct bzx_applier *applier, struct bzx_follower_history *history) {
-    struct follower self = {applier, history, .count = bzx_topology_count(applier->topology),
+bool bzx_follower_run(struct bzx_applier *applier, struct bzx_follower_state *state) {
+    struct follower self = {applier, state, .count = bzx_topology_count(applier->topology),
                             .checked_ms = bzs_clock_ms(CLOCK_MONOTONIC)};
     applier->saw_migration = false;
     self.masters = calloc(self.count, sizeof *self.masters);

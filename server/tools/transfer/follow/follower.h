@@ -12,7 +12,7 @@
 #include "follow/applier.h"
 
 /** The state that is kept when the import has to start again. */
-struct bzx_follower_history {
+struct bzx_follower_state {
     bool target_has_keys; /**< The target may hold keys of an unfinished import. */
     uint64_t commands;    /**< the commands that were applied after the full syncs */
 };
@@ -28,6 +28,6 @@ bool bzx_follower_is_asked_to_finish(void);
  * Returns true when the import has caught up and ended. If it returns false without a failure, the import has
  * to start again with a new topology.
  */
-bool bzx_follower_run(struct bzx_applier *applier, struct bzx_follower_history *history);
+bool bzx_follower_run(struct bzx_applier *applier, struct bzx_follower_state *state);
 
 #endif

@@ -152,7 +152,7 @@ bool bzx_full_sync_put(struct bzx_applier *applier, const struct bzx_entry *entr
     if (entry->type == BZX_TYPE_LIBRARY)
         return put_library(applier, entry);
     const struct bzx_destination to =
-        bzx_applier_place(applier, entry->keyspace, (struct bzs_slice){entry->key, entry->key_size});
+        bzx_applier_destination(applier, entry->keyspace, (struct bzs_slice){entry->key, entry->key_size});
     bool is_string = entry->type == BLITZDB_TYPE_STRING;
     bzx_tally_count(applier->tally,
                     is_string ? entry->key_size + entry->value_size : bzx_entry_measure(entry).bytes,

@@ -60,7 +60,7 @@ bool bzx_list_mirror_takes(const struct bzx_applier *applier, struct bzx_aof_com
 
 /* Applies a command on one list to the target, and to the mirror if there is one. */
 static bool change_list(struct bzx_applier *applier, const struct bzs_slice words[], size_t count) {
-    return bzx_writer_add(applier->writer, bzx_applier_place(applier, 0, words[1]), words, count) &&
+    return bzx_writer_add(applier->writer, bzx_applier_destination(applier, 0, words[1]), words, count) &&
            (!is_mirrored(applier, words[1]) || bzx_cross_slot_run(applier, applier->mirror, words, count));
 }
 

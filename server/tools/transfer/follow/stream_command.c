@@ -8,7 +8,7 @@
 #include "follow/left_out.h"
 #include "follow/list_mirror.h"
 
-enum treatment {
+enum action {
     PASS,
     TRANSLATE,
     DROP,
@@ -24,7 +24,7 @@ enum treatment {
 
 static const struct {
     const char *names;
-    enum treatment treatment;
+    enum action action;
 } special_commands[] = {
     {"SET MSETEX DELEX DELIFEQ XADD JSON.SET", TRANSLATE},
     {"PUBLISH SPUBLISH SCRIPT PFDEBUG", DROP},
@@ -37,17 +37,17 @@ static const struct {
     {"TRIMSLOTS SFLUSH CLUSTER", MIGRATION},
 };
 
-static enum treatment find_treatment(struct bzs_slice name) {
+static enum action find_action(struct bzs_slice name) {
     for (size_t i = 0; i < sizeof special_commands / sizeof special_commands[0]; i++)
         if (bzs_slice_is_among(name, special_commands[i].names))
-            return special_commands[i].treatment;
+            return special_commands[i].action;
     const char *dot = memchr(name.data, '.', name.size);
     const bool is_of_module = /* Indexes are not transferred either. */
         dot != NULL && !bzs_slice_is((struct bzs_slice){name.data, (size_t)(dot - name.data)}, "JSON");
     return !is_of_module && bzs_replay_knows(name.data, name.size) ? PASS : UNSUPPORTED;
 }
 
-static enum treatment treatment_of(struct bzx_applier *applier, struct bzs_slice name) {
+static enum action action_of(struct bzx_applier *applier, struct bzs_slice name) {
     if (name.size == 0 || name.size > BZX_KNOWN_NAME_SIZE)
         return UNSUPPORTED;
     size_t hash = 0;
@@ -57,9 +57,9 @@ static enum treatment treatment_of(struct bzx_applier *applier, struct bzs_slice
     if (known->size != name.size || memcmp(known->name, name.data, name.size) != 0) {
         memcpy(known->name, name.data, name.size);
         known->size = (uint8_t)name.size;
-        known->treatment = (uint8_t)find_treatment(name);
+        known->action = (uint8_t)find_action(name);
     }
-    return (enum treatment)known->treatment;
+    return (enum action)known->action;
 }
 
 /* A write command that is being prepared for the target. */
@@ -90,7 +90,7 @@ static bool route(struct bzx_applier *applier, const struct write *write,
         return bzx_cross_slot_apply(applier, write->command, keys);
     if (keys->count > 0)
         return add(applier, write,
-                   bzx_applier_place(applier, 0, write->command.argv[keys->ranges[0].first]).group);
+                   bzx_applier_destination(applier, 0, write->command.argv[keys->ranges[0].first]).group);
     for (unsigned group = 0; group < bzx_deployment_count(applier->deployment); group++)
         if (!add(applier, write, group))
             return false;
@@ -200,8 +200,8 @@ static bool leave_out(struct bzx_applier *applier, const struct write *write) {
 bool bzx_stream_command_apply(struct bzx_applier *applier, struct bzx_stream_state *stream,
                               const struct bzx_link_command *command) {
     struct write write = {{command->argv, command->argc}, command->raw, command->keyspace, stream->shard};
-    enum treatment treatment = treatment_of(applier, command->argv[0]);
-    switch (treatment) {
+    enum action action = action_of(applier, command->argv[0]);
+    switch (action) {
     case PASS:
         return pass(applier, &write);
     case TRANSLATE:
@@ -210,7 +210,7 @@ bool bzx_stream_command_apply(struct bzx_applier *applier, struct bzx_stream_sta
         return true;
     case BEGIN_TRANSACTION:
     case END_TRANSACTION:
-        stream->in_transaction = treatment == BEGIN_TRANSACTION;
+        stream->in_transaction = action == BEGIN_TRANSACTION;
         return true;
     case FLUSH:
         return flush(applier, &write);
