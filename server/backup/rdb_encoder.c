@@ -16,7 +16,7 @@
 #include "session/shared/shared.h"
 #include "telemetry/messages.h"
 
-enum { MARK_SIZE = 40, PIECE_SIZE = 16384, TEXT_SIZE = 128 };
+enum { MARK_SIZE = 40, COPY_BUFFER_SIZE = 16384, TEXT_SIZE = 128 };
 
 struct encoder {
     const struct bzs_server *server;
@@ -70,13 +70,13 @@ static bool send_text(struct encoder *self, const char *text) {
 }
 
 static bool send_spool(struct encoder *self) {
-    char piece[PIECE_SIZE];
+    char buffer[COPY_BUFFER_SIZE];
     if (fflush(self->spool) != 0 || fseek(self->spool, 0, SEEK_SET) != 0)
         return fail_to_spool(self, errno);
-    snprintf(piece, sizeof piece, "$%" PRIu64 "\r\n", self->spooled_bytes);
-    bool is_sent = send_text(self, piece);
-    for (size_t size; is_sent && (size = fread(piece, 1, sizeof piece, self->spool)) > 0;)
-        is_sent = bzs_backup_write(self->backup, piece, size);
+    snprintf(buffer, sizeof buffer, "$%" PRIu64 "\r\n", self->spooled_bytes);
+    bool is_sent = send_text(self, buffer);
+    for (size_t size; is_sent && (size = fread(buffer, 1, sizeof buffer, self->spool)) > 0;)
+        is_sent = bzs_backup_write(self->backup, buffer, size);
     return ferror(self->spool) == 0 ? is_sent : fail_to_spool(self, errno);
 }
 

@@ -126,11 +126,11 @@ static bool build_and_rename(struct server_sink *self, struct bzx_entry entry, s
     const struct bzs_slice words[] = {{command, strlen(command)}, temporary, {entry.key, entry.key_size}};
     entry.key = temporary.data;
     entry.key_size = temporary.size;
-    self->pipeline.is_piece_late = false;
+    self->pipeline.has_refused_expiry = false;
     if (!bzx_entry_commands(&entry, self->stream, self->stream_version, send_step, self) ||
         !bzx_pipeline_await(&self->pipeline, 0))
         return bzx_fail_memory(self->pipeline.failure); /* unless another failure came first */
-    if (self->pipeline.is_piece_late)
+    if (self->pipeline.has_refused_expiry)
         bzx_pipeline_count_late(&self->pipeline);
     else if (!bzx_pipeline_send(&self->pipeline, owed, words, 3))
         return false;

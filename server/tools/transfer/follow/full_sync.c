@@ -5,8 +5,8 @@
 #include "follow/list_mirror.h"
 #include "stream_entry.h"
 
-/* A longer string is sent in pieces, so that no entry of a Raft log becomes large. */
-enum { PIECE_BYTES = 1 << 20 };
+/* A longer string is sent in chunks, so that no entry of a Raft log becomes large. */
+enum { CHUNK_BYTES = 1 << 20 };
 
 /* ---- Deleting ---- */
 
@@ -115,10 +115,10 @@ static bool put_string(struct bzx_writer *writer, struct bzx_destination to, con
     if (entry->expire_at_ms != 0)
         words[4] = (struct bzs_slice){time, bzs_format_integer(entry->expire_at_ms, time)};
     do {
-        words[2] = (struct bzs_slice){rest.data, rest.size < PIECE_BYTES ? rest.size : PIECE_BYTES};
+        words[2] = (struct bzs_slice){rest.data, rest.size < CHUNK_BYTES ? rest.size : CHUNK_BYTES};
         if (!bzx_writer_add(writer, to, words, count))
             return false;
-        rest = bzs_slice_from(rest, PIECE_BYTES);
+        rest = bzs_slice_from(rest, CHUNK_BYTES);
         words[0] = (struct bzs_slice){"APPEND", 6};
         count = 3;
     } while (rest.size > 0);

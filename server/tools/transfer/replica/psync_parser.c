@@ -48,7 +48,7 @@ static enum bzx_psync_part parse_reply(struct bzx_psync_parser *parser, struct b
     return is_valid ? BZX_PSYNC_FULL : BZX_PSYNC_MALFORMED;
 }
 
-/* A valid header is reported as an empty piece of the RDB. */
+/* A valid header is reported as an empty chunk of the RDB. */
 static enum bzx_psync_part parse_rdb_header(struct bzx_psync_parser *parser, struct bzs_slice line) {
     if (!take_prefix(&line, "$EOF:")) {
         parser->state = BZX_IN_SIZED_RDB;

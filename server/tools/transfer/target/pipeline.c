@@ -29,7 +29,7 @@ static bool count_answer(struct bzx_pipeline *pipeline, struct bzx_owed owed, co
     struct bzx_tally *tally = pipeline->tally;
     bool is_late = says(reply, "invalid expire");
     if (owed.entries == 0) {
-        pipeline->is_piece_late |= is_late;
+        pipeline->has_refused_expiry |= is_late;
         return is_late || reply->type != BZT_ERROR;
     }
     if (is_late) {

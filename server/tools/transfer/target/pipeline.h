@@ -43,9 +43,9 @@ struct bzx_pipeline {
     struct bzx_failure *failure;
     const struct bzx_entry *entry; /**< the entry that all awaited replies belong to, or NULL */
     bool is_broken;                /**< nothing can be sent any more */
-    bool may_retry;      /**< the failure came from the connection, a change of leader or a slot migration */
-    bool is_piece_late;  /**< the server refused the expiry in a command that sets only part of a key */
-    uint64_t puts, done; /**< the puts that have begun, and how many of them are known to be complete */
+    bool may_retry; /**< the failure came from the connection, a change of leader or a slot migration */
+    bool has_refused_expiry; /**< the server refused the expiry in a command that sets only part of a key */
+    uint64_t puts, done;     /**< the puts that have begun, and how many of them are known to be complete */
     struct bzx_owed owed[BZX_WINDOW]; /**< a ring */
     size_t first, count, owed_bytes;
     struct bzx_batch batch;
