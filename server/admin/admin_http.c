@@ -49,7 +49,7 @@ static enum MHD_Result answer_metrics(struct MHD_Connection *connection, struct 
 }
 
 /** Returns the reason why the server is not ready to serve commands, or NULL if it is ready. */
-static const char *find_trouble(struct bzs_server *server) {
+static const char *not_ready_reason(struct bzs_server *server) {
     struct bzs_save_status saves;
     if (atomic_load(&server->stopping))
         return "stopping\n";
@@ -83,10 +83,10 @@ static enum MHD_Result answer_reader(const struct bzs_admin_http *http, struct M
         return bzs_http_respond_text(connection, MHD_HTTP_OK, "alive\n");
     bool asks_for_leader = strcmp(url, "/leaderz") == 0;
     if (strcmp(url, "/readyz") == 0 || asks_for_leader) {
-        const char *trouble =
-            asks_for_leader && bzs_server_follows(server) ? "not the leader\n" : find_trouble(server);
-        return trouble != NULL ? bzs_http_respond_text(connection, MHD_HTTP_SERVICE_UNAVAILABLE, trouble)
-                               : bzs_http_respond_text(connection, MHD_HTTP_OK, "ready\n");
+        const char *reason =
+            asks_for_leader && bzs_server_follows(server) ? "not the leader\n" : not_ready_reason(server);
+        return reason != NULL ? bzs_http_respond_text(connection, MHD_HTTP_SERVICE_UNAVAILABLE, reason)
+                              : bzs_http_respond_text(connection, MHD_HTTP_OK, "ready\n");
     }
     const struct bzs_page_file *file =
         http->relays != NULL && url[0] == '/' ? bzs_page_file_find(url + 1) : NULL;
@@ -183,9 +183,9 @@ bool bzs_admin_http_start(struct bzs_network *network, struct bzs_admin_http **h
         bzs_say(server->messages, BZS_WARNING, "http-bind '%s' is not an IP address", bind);
         return false;
     }
-    const char *trouble = bzs_http_library_load();
-    if (trouble != NULL) {
-        bzs_say(server->messages, BZS_WARNING, "http-port has no effect without libmicrohttpd: %s", trouble);
+    const char *reason = bzs_http_library_load();
+    if (reason != NULL) {
+        bzs_say(server->messages, BZS_WARNING, "http-port has no effect without libmicrohttpd: %s", reason);
         return true;
     }
     struct bzs_admin_http *http = create(network);

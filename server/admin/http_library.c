@@ -6,15 +6,15 @@
 
 struct bzs_http_library bzs_mhd;
 
-static char trouble[BZS_LOADER_TROUBLE_SIZE];
+static char load_error[BZS_LOADER_TROUBLE_SIZE];
 
 static void load(void) {
 #define NAME(name) "MHD_" #name "\0"
-    bzs_shared_library_load(BZS_HTTP_LIBRARY, BZS_HTTP_NAMES(NAME), &bzs_mhd, trouble);
+    bzs_shared_library_load(BZS_HTTP_LIBRARY, BZS_HTTP_NAMES(NAME), &bzs_mhd, load_error);
 }
 
 const char *bzs_http_library_load(void) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, load);
-    return trouble[0] != '\0' ? trouble : NULL;
+    return load_error[0] != '\0' ? load_error : NULL;
 }

@@ -28,10 +28,10 @@ static bool meet(struct bzs_leader *leader, const char *address) {
         return bzs_leader_refuse(leader, "that is a member of this group");
     if (!bzs_gossip_request(leader, address, BZS_REQUEST_MEET, bzs_slice_of("")))
         return false;
-    if (leader->respondent == BZS_SHARD_DEFERRED)
+    if (leader->responder == BZS_SHARD_DEFERRED)
         return bzs_leader_refuse(leader, "keys were written outside database 0 meanwhile; "
                                          "the MEET will take effect once they are removed");
-    return bzs_slot_map_is_active(map, (unsigned)leader->respondent) ||
+    return bzs_slot_map_is_active(map, (unsigned)leader->responder) ||
            bzs_leader_refuse(leader, "that group was forgotten; restart it with empty directories");
 }
 

@@ -36,12 +36,12 @@ static void respond(struct bzs_leader *leader, const struct bzs_cluster_message 
                     enum bzs_cluster_message_kind kind) {
     if (!bzs_leader_is_current(leader))
         return;
-    const char abilities =
+    const char capabilities =
         BZS_IMPORTS_COLLECTION_PIECES | (leader->needs_whole_strings ? 0 : BZS_IMPORTS_STRING_PIECES);
     const struct bzs_cluster_message message = {
         kind, request->attempt, request->step,
         kind >= BZS_RESPONSE_RESTART ? bzs_slice_of(leader->error)
-                                     : (struct bzs_slice){&abilities, kind == BZS_RESPONSE_OK}};
+                                     : (struct bzs_slice){&capabilities, kind == BZS_RESPONSE_OK}};
     bool is_alone = leader->map.cluster_id == 0;
     if (is_alone)
         bzs_leader_bootstrap(leader); /* Even a refusal must carry a valid slot map. */
@@ -228,9 +228,9 @@ static void handle_response(struct bzs_leader *leader, int sender,
     if (!is_request(request) || message->attempt != request->attempt || message->step != request->step)
         return;
     request->kind = message->kind;
-    leader->respondent = sender;
+    leader->responder = sender;
     if (message->kind == BZS_RESPONSE_OK)
-        leader->peer_abilities = message->body.size > 0 ? (uint8_t)message->body.data[0] : 0;
+        leader->peer_capabilities = message->body.size > 0 ? (uint8_t)message->body.data[0] : 0;
     snprintf(leader->peer_error, sizeof(leader->peer_error), "the other group: %.*s", (int)message->body.size,
              message->body.data);
     leader->peer_error[strcspn(leader->peer_error, "\r\n")] = '\0';

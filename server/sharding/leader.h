@@ -30,9 +30,9 @@ struct bzs_leader {
     /** The last request sent. Its `kind` is replaced by that of the response. */
     struct bzs_cluster_message request;
     /** The shard that has answered the request. It is negative if that shard's map was not merged. */
-    int respondent;
+    int responder;
     char peer_error[BZS_CLUSTER_ERROR_SIZE]; /**< The error text of the response. */
-    uint8_t peer_abilities;                  /**< The ::bzs_import_abilities in the last OK response. */
+    uint8_t peer_capabilities;               /**< The ::bzs_import_capabilities in the last OK response. */
     /** On the target: the group could not log a piece of a string, so the next attempt must send strings
      * whole. */
     bool needs_whole_strings;

@@ -31,7 +31,7 @@ struct source {
     struct bzs_leader *leader;
     struct bzs_migration migration;
     struct bzs_rdb_payload batch;
-    uint8_t abilities; /**< The ::bzs_import_abilities of the target. */
+    uint8_t capabilities; /**< The ::bzs_import_capabilities of the target. */
     struct bzs_key_set large_keys;
     /** The number of pieces sent in this round, not counting the first piece of each key. */
     uint64_t extra_pieces;
@@ -130,7 +130,8 @@ static bool needs_pieces(const struct source *source, struct bzs_slice key) {
     if (blitzdb_inspect(db, key.data, key.size, &info) != BLITZDB_OK || info.memory_bytes <= BZS_PIECE_BYTES)
         return false;
     bool is_string = blitzdb_get_range(db, key.data, key.size, 0, NULL, 0, &size) == BLITZDB_OK;
-    return (source->abilities & (is_string ? BZS_IMPORTS_STRING_PIECES : BZS_IMPORTS_COLLECTION_PIECES)) != 0;
+    return (source->capabilities & (is_string ? BZS_IMPORTS_STRING_PIECES : BZS_IMPORTS_COLLECTION_PIECES)) !=
+           0;
 }
 
 static bool send_key(struct source *source, struct bzs_slice key) {
@@ -139,8 +140,8 @@ static bool send_key(struct source *source, struct bzs_slice key) {
     void *payload = NULL;
     uint32_t type = BLITZDB_TYPE_NONE;
     cluster->migrated_keys++;
-    /* Version 0.1.1 reports no abilities, and would reject a JSON document as damaged data. */
-    if (source->abilities == 0 &&
+    /* Version 0.1.1 reports no capabilities, and would reject a JSON document as damaged data. */
+    if (source->capabilities == 0 &&
         blitzdb_type_of(cluster->host.db, key.data, key.size, &type) == BLITZDB_OK &&
         type == BLITZDB_TYPE_JSON)
         return bzs_leader_refuse(source->leader, BZS_JSON_NEEDS_UPGRADE);
@@ -257,7 +258,7 @@ static bool send_functions(struct source *source) {
                    bzs_leader_await_commit(source->leader) &&
                    send_request(source, BZS_REQUEST_BEGIN, libraries, size);
     blitzdb_free(db, libraries);
-    source->abilities = source->leader->peer_abilities;
+    source->capabilities = source->leader->peer_capabilities;
     return is_sent;
 }
 

@@ -106,9 +106,9 @@ static bool is_set_up(int result, struct bzt_error *error) {
 struct bzt_tls_context *bzt_tls_context_create(const struct bzt_tls_settings *settings, const char *host,
                                                struct bzt_error *error) {
     static const char versions[] = "-VERS-TLS1.0:-VERS-TLS1.1";
-    const char *trouble = bzs_gnutls_load();
-    if (trouble != NULL) {
-        bzt_error_set(error, "cannot set up TLS: %s", trouble);
+    const char *load_error = bzs_gnutls_load();
+    if (load_error != NULL) {
+        bzt_error_set(error, "cannot set up TLS: %s", load_error);
         return NULL;
     }
     struct bzt_tls_context *context = calloc(1, sizeof *context);

@@ -42,7 +42,7 @@ static bool says(const struct bzt_reply *reply, const char *words) {
 /* Sends a command whose reply only needs to be checked for an error. It is a ::bzx_command_fn. */
 static bool send_step(void *sink, const struct bzs_slice words[], size_t count) {
     struct server_sink *self = sink;
-    return bzx_pipeline_send(&self->pipeline, (struct bzx_owed){.entries = 0}, words, count);
+    return bzx_pipeline_send(&self->pipeline, (struct bzx_pending_command){.entries = 0}, words, count);
 }
 
 /*
@@ -62,7 +62,8 @@ static bool choose_keyspace(struct server_sink *self, unsigned keyspace) {
     return send_step(self, words, 2) && (is_known || bzx_pipeline_await(&self->pipeline, 0));
 }
 
-static bool put_string(struct server_sink *self, const struct bzx_entry *entry, struct bzx_owed owed) {
+static bool put_string(struct server_sink *self, const struct bzx_entry *entry,
+                       struct bzx_pending_command pending) {
     char time[BZS_DECIMAL_SIZE];
     struct bzs_slice words[6] = {{"SET", 3},
                                  {entry->key, entry->key_size},
@@ -72,7 +73,7 @@ static bool put_string(struct server_sink *self, const struct bzx_entry *entry, 
     size_t count = entry->expire_at_ms != 0 ? 5 : 3;
     if (self->keeps_existing)
         words[count++] = (struct bzs_slice){"NX", 2};
-    return bzx_pipeline_send(&self->pipeline, owed, words, count);
+    return bzx_pipeline_send(&self->pipeline, pending, words, count);
 }
 
 static bool pack_stream(const struct server_sink *self, void **payload_out, size_t *size_out) {
@@ -101,8 +102,8 @@ static bool pack(const struct server_sink *self, const struct bzx_entry *entry, 
     return status == BLITZDB_OK;
 }
 
-static bool put_small(struct server_sink *self, const struct bzx_entry *entry, struct bzx_owed owed,
-                      size_t count) {
+static bool put_small(struct server_sink *self, const struct bzx_entry *entry,
+                      struct bzx_pending_command pending, size_t count) {
     char time[BZS_DECIMAL_SIZE];
     void *payload = NULL;
     size_t size = 0;
@@ -114,14 +115,14 @@ static bool put_small(struct server_sink *self, const struct bzx_entry *entry, s
                                       {payload, size},
                                       {"ABSTTL", 6},
                                       {"REPLACE", 7}};
-    bool is_sent = bzx_pipeline_send(&self->pipeline, owed, words, self->keeps_existing ? 5 : 6);
+    bool is_sent = bzx_pipeline_send(&self->pipeline, pending, words, self->keeps_existing ? 5 : 6);
     free(payload);
     return is_sent;
 }
 
 /* Builds a collection under a temporary key, and renames it only when all of it is known to have arrived. */
-static bool build_and_rename(struct server_sink *self, struct bzx_entry entry, struct bzx_owed owed,
-                             struct bzs_slice temporary) {
+static bool build_and_rename(struct server_sink *self, struct bzx_entry entry,
+                             struct bzx_pending_command pending, struct bzs_slice temporary) {
     const char *command = self->keeps_existing ? "RENAMENX" : "RENAME";
     const struct bzs_slice words[] = {{command, strlen(command)}, temporary, {entry.key, entry.key_size}};
     entry.key = temporary.data;
@@ -131,8 +132,8 @@ static bool build_and_rename(struct server_sink *self, struct bzx_entry entry, s
         !bzx_pipeline_await(&self->pipeline, 0))
         return bzx_fail_memory(self->pipeline.failure); /* unless another failure came first */
     if (self->pipeline.has_refused_expiry)
-        bzx_pipeline_count_late(&self->pipeline);
-    else if (!bzx_pipeline_send(&self->pipeline, owed, words, 3))
+        bzx_pipeline_count_refused_expiry(&self->pipeline);
+    else if (!bzx_pipeline_send(&self->pipeline, pending, words, 3))
         return false;
     return send_step(self, (struct bzs_slice[]){{"DEL", 3}, temporary}, 2);
 }
@@ -151,10 +152,11 @@ static bool name_temporary(const struct server_sink *self, const struct bzx_entr
            bzx_byte_buffer_append_text(name_out, ".blitzdb-tmp");
 }
 
-static bool put_large(struct server_sink *self, const struct bzx_entry *entry, struct bzx_owed owed) {
+static bool put_large(struct server_sink *self, const struct bzx_entry *entry,
+                      struct bzx_pending_command pending) {
     struct bzx_byte_buffer temporary = {NULL, 0, 0};
     bool is_put = name_temporary(self, entry, &temporary)
-                      ? build_and_rename(self, *entry, owed,
+                      ? build_and_rename(self, *entry, pending,
                                          (struct bzs_slice){(const char *)temporary.data, temporary.size})
                       : bzx_fail_memory(self->pipeline.failure);
     bzx_byte_buffer_deinit(&temporary);
@@ -258,7 +260,8 @@ static bool is_small_stream(const struct server_sink *self, const struct bzx_ent
  * Writes a stream to the server. The stream is serialized again, which validates it and gives it an encoding
  * that the server knows.
  */
-static bool put_stream(struct server_sink *self, const struct bzx_entry *entry, struct bzx_owed owed) {
+static bool put_stream(struct server_sink *self, const struct bzx_entry *entry,
+                       struct bzx_pending_command pending) {
     if (self->dialect == DIALECT_NOT_ASKED && !ask_dialect(self, entry))
         return false;
     blitzdb_value *value = bzx_stream_load(entry, self->pipeline.failure);
@@ -266,7 +269,7 @@ static bool put_stream(struct server_sink *self, const struct bzx_entry *entry, 
         return false;
     self->stream = blitzdb_value_handle(value);
     bool is_put =
-        is_small_stream(self, entry) ? put_small(self, entry, owed, 0) : put_large(self, entry, owed);
+        is_small_stream(self, entry) ? put_small(self, entry, pending, 0) : put_large(self, entry, pending);
     self->stream = NULL;
     blitzdb_value_destroy(value);
     return is_put;
@@ -286,11 +289,12 @@ static bool ask_json(struct server_sink *self, const struct bzx_entry *entry) {
 }
 
 /* Writes a document with one command, whatever its size. */
-static bool put_document(struct server_sink *self, const struct bzx_entry *entry, struct bzx_owed owed) {
+static bool put_document(struct server_sink *self, const struct bzx_entry *entry,
+                         struct bzx_pending_command pending) {
     if (self->json == JSON_NOT_ASKED && !ask_json(self, entry))
         return false;
     if (self->json == JSON_SUPPORTED)
-        return bzx_document_check(entry, self->pipeline.failure) && put_small(self, entry, owed, 1);
+        return bzx_document_check(entry, self->pipeline.failure) && put_small(self, entry, pending, 1);
     bzx_tally_skip_key(self->sink.tally, "document that needs a JSON module", entry);
     return true;
 }
@@ -331,10 +335,10 @@ static bool put_entry(struct server_sink *self, const struct bzx_entry *given) {
     struct bzx_sink *sink = &self->sink;
     struct bzx_entry copy = *given, *entry = &copy;
     struct bzx_measure measure = bzx_entry_measure(entry);
-    struct bzx_owed owed = {.entries = 1,
-                            .done = self->pipeline.puts,
-                            .expires = entry->expire_at_ms != 0,
-                            .bytes = measure.bytes};
+    struct bzx_pending_command pending = {.entries = 1,
+                                          .done = self->pipeline.puts,
+                                          .expires = entry->expire_at_ms != 0,
+                                          .bytes = measure.bytes};
     bool has_expiring_fields = measure.has_expiring_fields;
     if (entry->type == BZX_TYPE_LIBRARY)
         return put_library(self, entry);
@@ -353,15 +357,15 @@ static bool put_entry(struct server_sink *self, const struct bzx_entry *given) {
     if (!choose_keyspace(self, entry->keyspace))
         return false;
     if (entry->type == BLITZDB_TYPE_STRING)
-        return put_string(self, entry, owed);
+        return put_string(self, entry, pending);
     if (entry->type == BLITZDB_TYPE_STREAM)
-        return put_stream(self, entry, owed);
+        return put_stream(self, entry, pending);
     if (entry->type == BLITZDB_TYPE_JSON)
-        return put_document(self, entry, owed);
+        return put_document(self, entry, pending);
     if (entry->type != BLITZDB_TYPE_LIST && !check_names(self, entry, measure.count))
         return false;
-    return entry->value_size <= SMALL_MAX ? put_small(self, entry, owed, measure.count)
-                                          : put_large(self, entry, owed);
+    return entry->value_size <= SMALL_MAX ? put_small(self, entry, pending, measure.count)
+                                          : put_large(self, entry, pending);
 }
 
 /* Puts an entry whose expiry the server may refuse, and waits for the reply so that the key can be named. */

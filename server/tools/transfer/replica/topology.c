@@ -10,7 +10,7 @@
 
 enum {
     DEFAULT_TIMEOUT_MS = 60000, /* the default repl-timeout of Redis */
-    QUESTION_TIMEOUT_MS = 10000,
+    QUERY_TIMEOUT_MS = 10000,
 };
 
 static const struct bzx_address given = {"", ""};
@@ -59,7 +59,7 @@ static struct bzt_client *visit(struct bzx_topology *topology, const struct bzt_
 }
 
 /* Returns NULL unless the given address is a Sentinel that accepts the login for Sentinels. */
-static struct bzt_client *visit_sentinel(struct bzx_topology *topology) {
+static struct bzt_client *try_sentinel(struct bzx_topology *topology) {
     struct bzt_error ignored = {""};
     struct bzt_client *client = visit(topology, &topology->sentinel_login, &ignored);
     if (client != NULL && topology->kind == BZX_TOPOLOGY_SENTINEL)
@@ -79,7 +79,7 @@ static struct bzt_client *log_in(struct bzx_topology *topology, struct bzt_error
     own->user = getenv("BLITZDBCLI_FROM_SENTINEL_USER");
     own->password = getenv("BLITZDBCLI_FROM_SENTINEL_AUTH");
     own->password_options = "BLITZDBCLI_FROM_SENTINEL_AUTH";
-    struct bzt_client *client = own->password != NULL ? visit_sentinel(topology) : NULL;
+    struct bzt_client *client = own->password != NULL ? try_sentinel(topology) : NULL;
     if (client != NULL)
         return client;
     client = visit(topology, &topology->login, error);
@@ -91,7 +91,7 @@ static struct bzt_client *log_in(struct bzx_topology *topology, struct bzt_error
         return NULL;
     bzt_error_add(error, " (a Sentinel's own password goes into %s)", own->password_options);
     own->user = own->password = NULL;
-    return visit_sentinel(topology);
+    return try_sentinel(topology);
 }
 
 static bool has_fired(int interrupt_fd) {
@@ -106,7 +106,7 @@ static struct bzt_client *find_master(const struct bzx_topology *topology, size_
                                       bool *is_changed_out, struct bzt_error *error) {
     if (topology->kind == BZX_TOPOLOGY_SINGLE)
         return bzx_address_connect(&given, &topology->login, interrupt_fd, error);
-    size_t first = atomic_load(&topology->shards[shard].informant);
+    size_t first = atomic_load(&topology->shards[shard].preferred_server);
     for (size_t i = 0; i < topology->servers.count && !*is_changed_out; i++) {
         size_t index = (first + i) % topology->servers.count;
         const struct bzx_address *server = &topology->servers.addresses[index];
@@ -118,7 +118,7 @@ static struct bzt_client *find_master(const struct bzx_topology *topology, size_
         if (*is_changed_out)
             atomic_store(&topology->shards[shard].has_changed, true);
         if (client != NULL)
-            atomic_store(&topology->shards[shard].informant, index);
+            atomic_store(&topology->shards[shard].preferred_server, index);
         if (client != NULL || has_fired(interrupt_fd))
             return client;
     }
@@ -132,7 +132,7 @@ struct bzt_client *bzx_topology_connect(const struct bzx_topology *topology, siz
 }
 
 /* Confirms that every master can be reached, and records its name and its kind. */
-static bool visit_masters(struct bzx_topology *topology, struct bzx_failure *failure) {
+static bool check_masters(struct bzx_topology *topology, struct bzx_failure *failure) {
     for (size_t shard = 0; shard < topology->count; shard++) {
         struct bzt_error error = {""};
         bool is_changed = false;
@@ -176,14 +176,14 @@ static bool discover(struct bzx_topology *topology, struct bzt_endpoint *endpoin
     topology->login.protocol = 2;
     topology->login.database = 0;
     topology->login.read_timeout_ms =
-        endpoint->read_timeout_ms > QUESTION_TIMEOUT_MS ? endpoint->read_timeout_ms : QUESTION_TIMEOUT_MS;
+        endpoint->read_timeout_ms > QUERY_TIMEOUT_MS ? endpoint->read_timeout_ms : QUERY_TIMEOUT_MS;
     struct bzt_client *client = log_in(topology, &error);
     if (client == NULL)
         return bzt_interrupted() ? bzx_fail_stopped(failure)
                                  : bzx_fail(failure, BZX_EXIT_FAILED, "%s", error.text);
     bool is_explored = explore(topology, client, master_name, failure);
     bzt_client_close(client);
-    return is_explored && (topology->kind == BZX_TOPOLOGY_SINGLE || visit_masters(topology, failure));
+    return is_explored && (topology->kind == BZX_TOPOLOGY_SINGLE || check_masters(topology, failure));
 }
 
 struct bzx_topology *bzx_topology_discover(struct bzt_endpoint *endpoint, const char *master_name,

@@ -34,7 +34,7 @@ static bool assign_slots(struct bzx_topology *topology, const struct bzx_cluster
             shard++;
         if (shard == topology->count) {
             topology->shards[shard].first_slot = slot;
-            atomic_init(&topology->shards[shard].informant, owner);
+            atomic_init(&topology->shards[shard].preferred_server, owner);
             topology->count++;
         }
         topology->shard_of_slot[slot] = (uint16_t)shard;

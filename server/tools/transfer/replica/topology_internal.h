@@ -13,7 +13,8 @@
 struct bzx_shard {
     char name[BZT_ENDPOINT_NAME_SIZE];
     unsigned first_slot;
-    atomic_size_t informant; /**< the server that last named the master, and is therefore asked first */
+    atomic_size_t
+        preferred_server;    /**< the server that last named the master, and is therefore asked first */
     atomic_bool has_changed; /**< The slots of the shard have been seen migrating or moved. */
 };
 

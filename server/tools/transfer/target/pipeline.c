@@ -16,7 +16,7 @@ static bool says(const struct bzt_reply *reply, const char *words) {
     return reply->type == BZT_ERROR && strstr(reply->text, words) != NULL;
 }
 
-void bzx_pipeline_count_late(struct bzx_pipeline *pipeline) {
+void bzx_pipeline_count_refused_expiry(struct bzx_pipeline *pipeline) {
     static const char reason[] = "expiry that the server refuses";
     if (pipeline->entry != NULL)
         bzx_tally_skip_key(pipeline->tally, reason, pipeline->entry);
@@ -25,23 +25,24 @@ void bzx_pipeline_count_late(struct bzx_pipeline *pipeline) {
 }
 
 /* Counts the outcome of a reply. Returns false for an error that ends the transfer. */
-static bool count_answer(struct bzx_pipeline *pipeline, struct bzx_owed owed, const struct bzt_reply *reply) {
+static bool count_reply(struct bzx_pipeline *pipeline, struct bzx_pending_command pending,
+                        const struct bzt_reply *reply) {
     struct bzx_tally *tally = pipeline->tally;
-    bool is_late = says(reply, "invalid expire");
-    if (owed.entries == 0) {
-        pipeline->has_refused_expiry |= is_late;
-        return is_late || reply->type != BZT_ERROR;
+    bool is_expiry_refused = says(reply, "invalid expire");
+    if (pending.entries == 0) {
+        pipeline->has_refused_expiry |= is_expiry_refused;
+        return is_expiry_refused || reply->type != BZT_ERROR;
     }
-    if (is_late) {
-        bzx_pipeline_count_late(pipeline);
+    if (is_expiry_refused) {
+        bzx_pipeline_count_refused_expiry(pipeline);
     } else if (says(reply, "no such key")) { /* The temporary key expired before its rename. */
         tally->expired++;
     } else if (reply->type == BZT_NULL || says(reply, "BUSYKEY") ||
                (reply->type == BZT_INTEGER && reply->integer == 0)) {
         tally->existing++;
     } else if (reply->type != BZT_ERROR) {
-        bzx_tally_count(tally, owed.bytes, owed.expires);
-        tally->entries += owed.entries - 1;
+        bzx_tally_count(tally, pending.bytes, pending.expires);
+        tally->entries += pending.entries - 1;
     } else {
         return false;
     }
@@ -87,14 +88,14 @@ struct bzt_reply *bzx_pipeline_read(struct bzx_pipeline *pipeline, const char *c
 }
 
 static bool read_one(struct bzx_pipeline *pipeline) {
-    struct bzx_owed owed = pipeline->owed[pipeline->first];
-    struct bzt_reply *reply = bzx_pipeline_read(pipeline, owed.command);
-    bool is_good =
-        reply != NULL && (count_answer(pipeline, owed, reply) || fail_reply(pipeline, owed.command, reply));
+    struct bzx_pending_command pending = pipeline->pending[pipeline->first];
+    struct bzt_reply *reply = bzx_pipeline_read(pipeline, pending.command);
+    bool is_good = reply != NULL &&
+                   (count_reply(pipeline, pending, reply) || fail_reply(pipeline, pending.command, reply));
     bzt_reply_destroy(reply);
-    if (is_good && owed.done > 0)
-        pipeline->done = owed.done;
-    pipeline->owed_bytes -= owed.bytes;
+    if (is_good && pending.done > 0)
+        pipeline->done = pending.done;
+    pipeline->pending_bytes -= pending.bytes;
     pipeline->first = (pipeline->first + 1) % BZX_WINDOW;
     pipeline->count--;
     return is_good;
@@ -122,59 +123,59 @@ bool bzx_pipeline_append(struct bzx_pipeline *pipeline, const struct bzs_slice w
  * Notes that the command that was appended last awaits its reply, then sends if enough is buffered, and reads
  * replies if the window is full.
  */
-static bool owe(struct bzx_pipeline *pipeline, struct bzx_owed owed) {
+static bool owe(struct bzx_pipeline *pipeline, struct bzx_pending_command pending) {
     struct bzt_error error;
-    pipeline->owed[(pipeline->first + pipeline->count++) % BZX_WINDOW] = owed;
-    pipeline->owed_bytes += owed.bytes;
+    pipeline->pending[(pipeline->first + pipeline->count++) % BZX_WINDOW] = pending;
+    pipeline->pending_bytes += pending.bytes;
     if (bzt_client_unsent(pipeline->client) >= SEND_BYTES && !bzt_client_flush(pipeline->client, &error)) {
         pipeline->is_broken = pipeline->may_retry = true;
         return bzx_server_fail(pipeline->client, &error, pipeline->failure);
     }
-    bool is_full = pipeline->count == BZX_WINDOW || pipeline->owed_bytes >= WINDOW_BYTES;
+    bool is_full = pipeline->count == BZX_WINDOW || pipeline->pending_bytes >= WINDOW_BYTES;
     return !is_full || bzx_pipeline_await(pipeline, pipeline->count / 2);
 }
 
 static bool send_singly(struct bzx_pipeline *pipeline, size_t keys, uint64_t done) {
     for (size_t i = 0; i < keys; i++) {
         const struct bzt_slice *pair = &pipeline->batch.words[1 + 2 * i];
-        const struct bzx_owed owed = {.command = "SET",
-                                      .entries = 1,
-                                      .done = i + 1 == keys ? done : 0,
-                                      .bytes = pair[0].size + pair[1].size};
+        const struct bzx_pending_command pending = {.command = "SET",
+                                                    .entries = 1,
+                                                    .done = i + 1 == keys ? done : 0,
+                                                    .bytes = pair[0].size + pair[1].size};
         if (!bzt_client_append(pipeline->client, 3, (struct bzt_slice[]){{"SET", 3}, pair[0], pair[1]}))
             return bzx_fail_memory(pipeline->failure);
-        if (!owe(pipeline, owed))
+        if (!owe(pipeline, pending))
             return false;
     }
     return true;
 }
 
 /* Waits for the reply to the first MSET, because a user who may run SET may still be denied MSET. */
-static bool try_first_batch(struct bzx_pipeline *pipeline, struct bzx_owed owed) {
-    struct bzt_reply *reply = bzx_pipeline_read(pipeline, owed.command);
+static bool try_first_batch(struct bzx_pipeline *pipeline, struct bzx_pending_command pending) {
+    struct bzt_reply *reply = bzx_pipeline_read(pipeline, pending.command);
     if (reply == NULL)
         return false;
-    bool is_allowed = count_answer(pipeline, owed, reply);
+    bool is_allowed = count_reply(pipeline, pending, reply);
     bzt_reply_destroy(reply);
     pipeline->batch.permission = is_allowed ? BZX_BATCH_ALLOWED : BZX_BATCH_REFUSED;
     if (is_allowed)
-        pipeline->done = owed.done;
-    return is_allowed || send_singly(pipeline, owed.entries, owed.done);
+        pipeline->done = pending.done;
+    return is_allowed || send_singly(pipeline, pending.entries, pending.done);
 }
 
 bool bzx_pipeline_send_batch(struct bzx_pipeline *pipeline, uint64_t done) {
     struct bzx_batch *batch = &pipeline->batch;
-    const struct bzx_owed owed = {
+    const struct bzx_pending_command pending = {
         .command = "MSET", .entries = batch->keys, .done = done, .bytes = batch->size};
     bool is_first = batch->permission == BZX_BATCH_UNTRIED;
     batch->keys = batch->size = 0;
-    if (owed.entries < 2)
-        return send_singly(pipeline, owed.entries, done);
+    if (pending.entries < 2)
+        return send_singly(pipeline, pending.entries, done);
     if (is_first && !bzx_pipeline_await(pipeline, 0))
         return false;
-    if (!bzt_client_append(pipeline->client, 1 + 2 * owed.entries, batch->words))
+    if (!bzt_client_append(pipeline->client, 1 + 2 * pending.entries, batch->words))
         return bzx_fail_memory(pipeline->failure);
-    return is_first ? try_first_batch(pipeline, owed) : owe(pipeline, owed);
+    return is_first ? try_first_batch(pipeline, pending) : owe(pipeline, pending);
 }
 
 static struct bzt_slice keep_in_batch(struct bzx_batch *batch, const void *data, size_t size) {
@@ -195,15 +196,15 @@ bool bzx_pipeline_join_batch(struct bzx_pipeline *pipeline, const struct bzx_ent
     return has_room || bzx_pipeline_send_batch(pipeline, pipeline->puts);
 }
 
-bool bzx_pipeline_send(struct bzx_pipeline *pipeline, struct bzx_owed owed, const struct bzs_slice words[],
-                       size_t count) {
-    owed.command = words[0].data;
-    return bzx_pipeline_append(pipeline, words, count) && owe(pipeline, owed);
+bool bzx_pipeline_send(struct bzx_pipeline *pipeline, struct bzx_pending_command pending,
+                       const struct bzs_slice words[], size_t count) {
+    pending.command = words[0].data;
+    return bzx_pipeline_append(pipeline, words, count) && owe(pipeline, pending);
 }
 
 void bzx_pipeline_end_put(struct bzx_pipeline *pipeline) {
     if (pipeline->count == 0)
         pipeline->done = pipeline->puts;
     else
-        pipeline->owed[(pipeline->first + pipeline->count - 1) % BZX_WINDOW].done = pipeline->puts;
+        pipeline->pending[(pipeline->first + pipeline->count - 1) % BZX_WINDOW].done = pipeline->puts;
 }

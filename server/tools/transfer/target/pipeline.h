@@ -20,7 +20,7 @@ enum {
 };
 
 /** A command that awaits its reply. */
-struct bzx_owed {
+struct bzx_pending_command {
     const char *command;
     size_t entries; /**< the keys whose values the command sets */
     uint64_t done;  /**< the pipeline's `done` after the reply, or 0 if it completes no put */
@@ -46,14 +46,14 @@ struct bzx_pipeline {
     bool may_retry; /**< the failure came from the connection, a change of leader or a slot migration */
     bool has_refused_expiry; /**< the server refused the expiry in a command that sets only part of a key */
     uint64_t puts, done;     /**< the puts that have begun, and how many of them are known to be complete */
-    struct bzx_owed owed[BZX_WINDOW]; /**< a ring */
-    size_t first, count, owed_bytes;
+    struct bzx_pending_command pending[BZX_WINDOW]; /**< a ring */
+    size_t first, count, pending_bytes;
     struct bzx_batch batch;
 };
 
 /** Sends a command without waiting, unless the pipeline is full. The batch must be empty. */
-bool bzx_pipeline_send(struct bzx_pipeline *pipeline, struct bzx_owed owed, const struct bzs_slice words[],
-                       size_t count);
+bool bzx_pipeline_send(struct bzx_pipeline *pipeline, struct bzx_pending_command pending,
+                       const struct bzs_slice words[], size_t count);
 
 /** Reads replies until at most `left` are outstanding. */
 bool bzx_pipeline_await(struct bzx_pipeline *pipeline, size_t left);
@@ -79,6 +79,6 @@ bool bzx_pipeline_send_batch(struct bzx_pipeline *pipeline, uint64_t done);
 void bzx_pipeline_end_put(struct bzx_pipeline *pipeline);
 
 /** Reports an expiry that the server refused. Servers differ in the latest expiry that they accept. */
-void bzx_pipeline_count_late(struct bzx_pipeline *pipeline);
+void bzx_pipeline_count_refused_expiry(struct bzx_pipeline *pipeline);
 
 #endif

@@ -9,9 +9,9 @@
 #include "server_sink.h"
 
 enum {
-    KEPT_SIZE_MAX = 1 << 20, /* a larger entry is not copied; its reply is awaited instead */
-    SILENCE_MS = 20000,      /* a leader that does not reply for this long is looked for again */
-    PATIENCE_MS = 60000,     /* the sink gives up if it cannot write for this long */
+    KEPT_SIZE_MAX = 1 << 20,  /* a larger entry is not copied; its reply is awaited instead */
+    SILENCE_MS = 20000,       /* a leader that does not reply for this long is looked for again */
+    RETRY_TIMEOUT_MS = 60000, /* the sink gives up if it cannot write for this long */
     PAUSE_MS = 100,
 };
 
@@ -171,13 +171,13 @@ static bool may_try_again(struct routing_sink *self, int64_t end_ms, struct bzx_
         return bzx_fail_stopped(failure);
     return bzs_clock_ms(CLOCK_MONOTONIC) < end_ms ||
            bzx_fail(failure, BZX_EXIT_FAILED, "%.600s; gave up after %d seconds, see `cluster status`",
-                    self->error.text, PATIENCE_MS / 1000);
+                    self->error.text, RETRY_TIMEOUT_MS / 1000);
 }
 
 /* Repeats the unacknowledged entries until all are stored. `*end_ms` is 0 at the first failure of a call. */
 static bool recover(struct routing_sink *self, int64_t *end_ms, struct bzx_failure *failure) {
     if (*end_ms == 0)
-        *end_ms = bzs_clock_ms(CLOCK_MONOTONIC) + PATIENCE_MS;
+        *end_ms = bzs_clock_ms(CLOCK_MONOTONIC) + RETRY_TIMEOUT_MS;
     while (may_try_again(self, *end_ms, failure)) {
         self->error.exit = BZX_EXIT_OK;
         if (resend(self))

@@ -15,7 +15,7 @@
 enum {
     FLIGHT_BYTES = 4 << 20,   /* the values that are requested at once */
     GUESSED_BYTES = 16 << 10, /* assumed if the server reports no size */
-    PATIENCE_MS = 60000,      /* how long a failover may take */
+    RETRY_TIMEOUT_MS = 60000, /* how long a failover may take */
     PAUSE_MS = 100,
 };
 
@@ -134,7 +134,7 @@ static void disconnect(struct server_side *self) {
 /* Prepares another attempt after a failure. `*end_ms` is 0 at the first failure of a call. */
 static bool recover(struct server_side *self, int64_t *end_ms, struct bzx_failure *failure) {
     int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
-    *end_ms = *end_ms != 0 ? *end_ms : now_ms + PATIENCE_MS;
+    *end_ms = *end_ms != 0 ? *end_ms : now_ms + RETRY_TIMEOUT_MS;
     if (!self->may_retry || !bzx_masters_can_fail_over(&self->masters) || now_ms >= *end_ms)
         return bzx_fail(failure, self->error.exit, "%s", self->error.text);
     if (bzt_interrupt_wait(PAUSE_MS))
