@@ -17,7 +17,7 @@ enum { SILENCE_MAX_MS = 60000, POLLS_MAX = 200, POLLS_PER_STORAGE_CHECK = 20, NU
 enum { NODE_ID_DIGITS = 40 };
 
 struct task {
-    struct bzt_visit visit;
+    struct bzt_group_client group_client;
     struct progress_line progress;
     const char *given;                    /**< the address among the operands, or NULL */
     char address[BZT_ENDPOINT_NAME_SIZE]; /**< the same address as the group lists it */
@@ -34,20 +34,20 @@ static void explain_unknown_address(struct bzt_error *error) {
 }
 
 static bool send_request(struct task *task, const char *const words[]) {
-    struct bzt_reply *reply = bzt_visit_call(&task->visit, words);
+    struct bzt_reply *reply = bzt_group_client_call(&task->group_client, words);
     bool is_done = reply != NULL;
     if (!is_done)
-        explain_unknown_address(&task->visit.error);
+        explain_unknown_address(&task->group_client.error);
     bzt_reply_destroy(reply);
     return is_done;
 }
 
 static bool poll_leader(struct task *task) {
-    return !bzt_interrupt_wait(BZT_GROUP_PAUSE_MS) && bzt_visit_leader(&task->visit);
+    return !bzt_interrupt_wait(BZT_GROUP_PAUSE_MS) && bzt_group_client_find_leader(&task->group_client);
 }
 
 static const struct bzt_member *find_member(const struct task *task) {
-    const struct bzt_group *group = &task->visit.group;
+    const struct bzt_group *group = &task->group_client.group;
     for (unsigned i = 0; i < group->count; i++)
         if (bzt_address_is(group->members[i].address, task->address))
             return &group->members[i];
@@ -58,9 +58,11 @@ static const struct bzt_member *find_member(const struct task *task) {
  * Looks up a node of the cluster. This fails with version 0.1.1, which needs no lookup, because its endpoints
  * are the member addresses.
  */
-static bool find_place(struct task *task, const char *name, struct bzt_node_place *node_out) {
-    struct bzt_reply *list = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "ADDRESSES", NULL});
-    bool is_found = list != NULL && bzt_nodes_find_place(list->text, task->visit.endpoint, name, node_out);
+static bool find_addresses(struct task *task, const char *name, struct bzt_node_addresses *node_out) {
+    struct bzt_reply *list =
+        bzt_group_client_call(&task->group_client, (const char *[]){"CLUSTER", "ADDRESSES", NULL});
+    bool is_found =
+        list != NULL && bzt_nodes_find_addresses(list->text, task->group_client.endpoint, name, node_out);
     bzt_reply_destroy(list);
     return is_found;
 }
@@ -71,15 +73,16 @@ static bool find_place(struct task *task, const char *name, struct bzt_node_plac
  * Asks a member for its own view, because its leader cannot know that it has just stopped, is still loading
  * or has a full disk. If the member does not answer, the view is empty and the result is false.
  */
-static bool ask_member(const struct bzt_visit *visit, const struct bzt_member *member,
+static bool ask_member(const struct bzt_group_client *group_client, const struct bzt_member *member,
                        struct bzt_group *view_out) {
-    struct bzt_endpoint endpoint = *visit->endpoint; /* The copy borrows everything but the address. */
+    struct bzt_endpoint endpoint = *group_client->endpoint; /* The copy borrows everything but the address. */
     endpoint.host = strdup(endpoint.host);
     endpoint.port = endpoint.socket = NULL;
-    struct bzt_visit direct = {
-        .endpoint = &endpoint, .group = visit->group, .goes_direct = visit->goes_direct};
-    const bool has_answer =
-        endpoint.host != NULL && bzt_visit_turn_to(&direct, member->address) && bzt_visit_ask(&direct);
+    struct bzt_group_client direct = {
+        .endpoint = &endpoint, .group = group_client->group, .goes_direct = group_client->goes_direct};
+    const bool has_answer = endpoint.host != NULL &&
+                            bzt_group_client_select_member(&direct, member->address) &&
+                            bzt_group_client_refresh(&direct);
     bzt_client_close(direct.client);
     free(endpoint.host);
     free(endpoint.port);
@@ -113,15 +116,16 @@ static void warn_of_disk(const struct bzt_member *member, const struct bzt_group
  * Prints the members, and returns how many are not ready. A read replica is not counted, because the group
  * does not depend on it.
  */
-static unsigned print_group(const struct bzt_visit *visit) {
-    const struct bzt_group *group = &visit->group;
+static unsigned print_group(const struct bzt_group_client *group_client) {
+    const struct bzt_group *group = &group_client->group;
     unsigned unhealthy = 0;
     struct bzt_group views[BZT_MEMBERS_MAX];
     printf("group %s, term %" PRIu64 "\n", group->id, group->term);
     printf("  %-24s %-11s %12s %12s %11s\n", "member", "state", "position", "lag (bytes)", "heard (ms)");
     for (const struct bzt_member *member = group->members; member < group->members + group->count; member++) {
         struct bzt_group *own = &views[member - group->members];
-        const char *state = ask_member(visit, member, own) ? state_of(group, member, own) : "unreachable";
+        const char *state =
+            ask_member(group_client, member, own) ? state_of(group, member, own) : "unreachable";
         bool is_replica = own->is_replica || strcmp(member->role, "replica") == 0;
         printf("  %-24s %-11s %12" PRIu64 " %12" PRIu64 " %11" PRIu64 "%s\n", member->address, state,
                member->position, member->lag_bytes, member->silent_ms,
@@ -153,9 +157,10 @@ static void warn_of_difference(const struct bzt_info_line *line) {
  * Warns of settings that differ between the members. This does not change the exit status, because a script
  * that changes a setting on one member after another waits for status 0 between its steps.
  */
-static void warn_of_differences(struct bzt_visit *visit) {
+static void warn_of_differences(struct bzt_group_client *group_client) {
     static const char prefix[] = "group_difference";
-    struct bzt_reply *info = bzt_visit_call(visit, (const char *[]){"INFO", "replication", NULL});
+    struct bzt_reply *info =
+        bzt_group_client_call(group_client, (const char *[]){"INFO", "replication", NULL});
     const char *rest = info != NULL ? info->text : "";
     fflush(stdout);
     for (struct bzt_info_line line; bzt_info_next(&rest, &line);)
@@ -166,8 +171,9 @@ static void warn_of_differences(struct bzt_visit *visit) {
 }
 
 static bool status(struct task *task) {
-    unsigned unhealthy = print_group(&task->visit);
-    struct bzt_reply *nodes = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "NODES", NULL});
+    unsigned unhealthy = print_group(&task->group_client);
+    struct bzt_reply *nodes =
+        bzt_group_client_call(&task->group_client, (const char *[]){"CLUSTER", "NODES", NULL});
     if (nodes == NULL)
         return false;
     struct bzt_node node;
@@ -183,15 +189,15 @@ static bool status(struct task *task) {
         lacks_slots |= node.has_failed && rest != node.slots;
     }
     bzt_reply_destroy(nodes);
-    warn_of_differences(&task->visit);
+    warn_of_differences(&task->group_client);
     if (lacks_slots)
-        return bzt_error_set(&task->visit.error, "not ready: another group that has slots is silent");
-    if (task->visit.group.missing_founders > 0)
-        return bzt_error_set(&task->visit.error,
+        return bzt_error_set(&task->group_client.error, "not ready: another group that has slots is silent");
+    if (task->group_client.group.missing_founders > 0)
+        return bzt_error_set(&task->group_client.error,
                              "not ready: %" PRIu64 " of the servers in 'group' have yet to join",
-                             task->visit.group.missing_founders);
-    return unhealthy == 0 || bzt_error_set(&task->visit.error, "not ready: %u of %u members", unhealthy,
-                                           task->visit.group.count);
+                             task->group_client.group.missing_founders);
+    return unhealthy == 0 || bzt_error_set(&task->group_client.error, "not ready: %u of %u members",
+                                           unhealthy, task->group_client.group.count);
 }
 
 /** Returns true if a member has caught up and still answers the leader. */
@@ -206,9 +212,9 @@ static bool has_joined(const struct bzt_group *group, const struct bzt_member *m
  * not count while the member is trying again. */
 static bool check_storage(struct task *task, const struct bzt_member *member) {
     struct bzt_group own;
-    return !ask_member(&task->visit, member, &own) ||
+    return !ask_member(&task->group_client, member, &own) ||
            !(own.is_disk_full || (own.has_snapshot_failed && strcmp(own.state, "loading") != 0)) ||
-           bzt_error_set(&task->visit.error,
+           bzt_error_set(&task->group_client.error,
                          "%s could not store the data at its last attempt; check its log and its free disk "
                          "space. It stays listed and retries by itself",
                          task->address);
@@ -222,14 +228,14 @@ static bool add(struct task *task) {
     for (unsigned polls = 1; poll_leader(task); polls++) {
         const struct bzt_member *member = find_member(task);
         if (member == NULL || member->silent_ms > SILENCE_MAX_MS)
-            return bzt_error_set(&task->visit.error, "%s %s; see its log, and `cluster status`",
+            return bzt_error_set(&task->group_client.error, "%s %s; see its log, and `cluster status`",
                                  task->address,
                                  member == NULL ? "is not listed any more" : "is listed, but silent");
-        if (has_joined(&task->visit.group, member)) {
+        if (has_joined(&task->group_client.group, member)) {
             progress_line_clear(&task->progress);
             printf("%s %s; members: %u\n", task->address,
                    strcmp(member->role, "replica") == 0 ? "is a read replica" : "votes",
-                   task->visit.group.count);
+                   task->group_client.group.count);
             return true;
         }
         if (polls % POLLS_PER_STORAGE_CHECK == 0 && !check_storage(task, member))
@@ -243,9 +249,9 @@ static bool add(struct task *task) {
 
 static bool hand_over_to(struct task *task, const char *address) {
     if (!send_request(task, (const char *[]){"CLUSTER", "HANDOVER", address, NULL}) ||
-        !bzt_visit_leader(&task->visit))
+        !bzt_group_client_find_leader(&task->group_client))
         return false;
-    printf("%s leads, in term %" PRIu64 "\n", task->visit.group.leader, task->visit.group.term);
+    printf("%s leads, in term %" PRIu64 "\n", task->group_client.group.leader, task->group_client.group.term);
     return true;
 }
 
@@ -254,14 +260,15 @@ static bool hand_over(struct task *task) {
 }
 
 static bool remove_member(struct task *task) {
-    bool leads = bzt_address_is(task->visit.group.leader, task->address);
-    if (leads && task->visit.group.count == 1)
-        return bzt_error_set(&task->visit.error, "%s is the only member; a group cannot be empty",
+    bool leads = bzt_address_is(task->group_client.group.leader, task->address);
+    if (leads && task->group_client.group.count == 1)
+        return bzt_error_set(&task->group_client.error, "%s is the only member; a group cannot be empty",
                              task->address);
     if ((leads && !hand_over_to(task, NULL)) ||
         !send_request(task, (const char *[]){"CLUSTER", "MEMBER", "REMOVE", task->given, NULL}))
         return false;
-    printf("%s is removed and can be stopped; members: %u\n", task->address, task->visit.group.count - 1);
+    printf("%s is removed and can be stopped; members: %u\n", task->address,
+           task->group_client.group.count - 1);
     return true;
 }
 
@@ -275,9 +282,10 @@ struct slot_range {
 };
 
 static bool read_slot_range(struct task *task, struct slot_range *slot_range) {
-    struct bzt_node_place known;
-    const char *name = find_place(task, task->address, &known) ? known.id : task->address;
-    struct bzt_reply *nodes = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "NODES", NULL});
+    struct bzt_node_addresses known;
+    const char *name = find_addresses(task, task->address, &known) ? known.id : task->address;
+    struct bzt_reply *nodes =
+        bzt_group_client_call(&task->group_client, (const char *[]){"CLUSTER", "NODES", NULL});
     if (nodes == NULL)
         return false;
     struct bzt_node target;
@@ -288,7 +296,7 @@ static bool read_slot_range(struct task *task, struct slot_range *slot_range) {
     slot_range->is_at_target =
         slot_range->knows_target && strcmp(target.leader_id, slot_range->owner.leader_id) == 0;
     return has_owner ||
-           bzt_error_set(&task->visit.error, "no leader is known to have slot %" PRIu64, task->first);
+           bzt_error_set(&task->group_client.error, "no leader is known to have slot %" PRIu64, task->first);
 }
 
 static bool meet(struct task *task) {
@@ -300,10 +308,11 @@ static bool meet(struct task *task) {
         task, (const char *[]){"CLUSTER", "MEET", host, colon + 1, at != NULL ? at + 1 : NULL, NULL});
 }
 
-static bool turn_to_node(struct task *task, const struct bzt_node *node) {
-    struct bzt_node_place known;
-    return find_place(task, node->id, &known) ? bzt_visit_turn_to_place(&task->visit, &known.place)
-                                              : bzt_visit_turn_to(&task->visit, node->address);
+static bool select_node(struct task *task, const struct bzt_node *node) {
+    struct bzt_node_addresses known;
+    return find_addresses(task, node->id, &known)
+               ? bzt_group_client_select(&task->group_client, &known.addresses)
+               : bzt_group_client_select_member(&task->group_client, node->address);
 }
 
 /**
@@ -318,11 +327,11 @@ static bool find_slot_range(struct task *task, struct slot_range *slot_range) {
         if (slot_range->knows_target && slot_range->owner.is_myself)
             return true;
         bool is_fine = slot_range->owner.is_myself ? has_met || (has_met = meet(task))
-                                                   : turn_to_node(task, &slot_range->owner);
+                                                   : select_node(task, &slot_range->owner);
         if (!is_fine || !poll_leader(task))
             return false;
     }
-    return bzt_error_set(&task->visit.error,
+    return bzt_error_set(&task->group_client.error,
                          "the group with slot %" PRIu64 " was not found, or has not met %s", task->first,
                          task->address);
 }
@@ -331,8 +340,9 @@ static bool find_slot_range(struct task *task, struct slot_range *slot_range) {
 static bool watch_move(struct task *task, struct bzt_error *reason_out) {
     progress_line_begin(&task->progress, "moving", false);
     while (poll_leader(task)) {
-        struct bzt_reply *info = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "INFO", NULL});
-        if (info == NULL && task->visit.client != NULL)
+        struct bzt_reply *info =
+            bzt_group_client_call(&task->group_client, (const char *[]){"CLUSTER", "INFO", NULL});
+        if (info == NULL && task->group_client.client != NULL)
             return false;
         if (info == NULL)
             continue;
@@ -359,7 +369,7 @@ static bool move_slot_range(struct task *task, struct slot_range *slot_range) {
         return false;
     progress_line_clear(&task->progress);
     return slot_range->is_at_target ||
-           bzt_error_set(&task->visit.error, "slots %s-%s stay where they were: %s", first, last,
+           bzt_error_set(&task->group_client.error, "slots %s-%s stay where they were: %s", first, last,
                          reason.text[0] != '\0' ? reason.text : "the migration was aborted; try again");
 }
 
@@ -378,7 +388,7 @@ static bool move(struct task *task) {
 
 /** As in the server, an address without a port gets the port of the leader. */
 static void complete_address(struct task *task) {
-    const char *colon = strrchr(task->given, ':'), *port = strrchr(task->visit.group.leader, ':');
+    const char *colon = strrchr(task->given, ':'), *port = strrchr(task->group_client.group.leader, ':');
     if (colon != NULL && strchr(colon, ']') == NULL)
         port = "";
     snprintf(task->address, sizeof task->address, "%.*s%s", (int)strcspn(task->given, "@"), task->given,
@@ -387,12 +397,12 @@ static void complete_address(struct task *task) {
 
 /** Replaces a node ID, or the endpoint that clients see, with the member address. */
 static void translate_endpoint(struct task *task) {
-    struct bzt_node_place known;
-    bool is_id = strlen(task->given) == NODE_ID_DIGITS && find_place(task, task->given, &known);
-    if (!(is_id || find_place(task, task->address, &known)) ||
-        bzt_address_is(known.place.address, task->address))
+    struct bzt_node_addresses known;
+    bool is_id = strlen(task->given) == NODE_ID_DIGITS && find_addresses(task, task->given, &known);
+    if (!(is_id || find_addresses(task, task->address, &known)) ||
+        bzt_address_is(known.addresses.address, task->address))
         return;
-    memcpy(task->address, known.place.address, sizeof task->address);
+    memcpy(task->address, known.addresses.address, sizeof task->address);
     task->given = task->address;
 }
 
@@ -402,19 +412,19 @@ static bool run(struct task *task, enum cli_task kind) {
                                                               [CLI_TASK_REMOVE] = remove_member,
                                                               [CLI_TASK_HAND_OVER] = hand_over,
                                                               [CLI_TASK_MOVE] = move};
-    struct bzt_visit *visit = &task->visit;
-    if (!bzt_visit_leader(visit)) {
-        if (kind == CLI_TASK_STATUS && visit->group.count > 0)
-            (void)print_group(visit);
+    struct bzt_group_client *group_client = &task->group_client;
+    if (!bzt_group_client_find_leader(group_client)) {
+        if (kind == CLI_TASK_STATUS && group_client->group.count > 0)
+            (void)print_group(group_client);
         return false;
     }
-    if (visit->group.state[0] == '\0')
-        return bzt_error_set(&visit->error, "%s is not a member of a BlitzDB group",
-                             bzt_client_name(visit->client));
+    if (group_client->group.state[0] == '\0')
+        return bzt_error_set(&group_client->error, "%s is not a member of a BlitzDB group",
+                             bzt_client_name(group_client->client));
     if (task->given != NULL)
         complete_address(task);
     if (task->given != NULL && strchr(task->address, ':') == NULL)
-        return bzt_error_set(&visit->error, "an address looks like HOST:PORT");
+        return bzt_error_set(&group_client->error, "an address looks like HOST:PORT");
     if (task->given != NULL && kind != CLI_TASK_ADD)
         translate_endpoint(task);
     return runners[kind](task);
@@ -423,8 +433,8 @@ static bool run(struct task *task, enum cli_task kind) {
 int cli_cluster(struct cli_session *session) {
     const char *const *operands = session->settings->operands;
     bool is_move = session->settings->task == CLI_TASK_MOVE;
-    struct task task = {.visit.endpoint = session->endpoint, .given = operands[is_move ? 2 : 0]};
-    struct bzt_error *error = &task.visit.error;
+    struct task task = {.group_client.endpoint = session->endpoint, .given = operands[is_move ? 2 : 0]};
+    struct bzt_error *error = &task.group_client.error;
     if (is_move &&
         !(bzt_number_read("the first slot", operands[0], 0, BZT_SLOTS - 1, &task.first, error) &&
           bzt_number_read("the last slot", operands[1], task.first, BZT_SLOTS - 1, &task.last, error))) {
@@ -433,6 +443,6 @@ int cli_cluster(struct cli_session *session) {
     }
     bool is_done = run(&task, session->settings->task);
     progress_line_clear(&task.progress);
-    bzt_client_close(task.visit.client);
+    bzt_client_close(task.group_client.client);
     return is_done ? CLI_EXIT_OK : cli_mode_fail(error);
 }

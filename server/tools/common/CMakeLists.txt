@@ -18,7 +18,7 @@ add_library(
     bzt_client.c
     bzt_group.c
     bzt_nodes.c
-    bzt_place.c
+    bzt_addresses.c
     progress_line.c)
 target_include_directories(blitzdb_tools_common PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(

@@ -5,8 +5,8 @@
 #ifndef BLITZDB_TOOLS_GROUP_H
 #define BLITZDB_TOOLS_GROUP_H
 
+#include "bzt_addresses.h"
 #include "bzt_client.h"
-#include "bzt_place.h"
 
 enum { BZT_MEMBERS_MAX = 9, BZT_GROUP_WORD_SIZE = 48, BZT_GROUP_PAUSE_MS = 50 };
 
@@ -15,7 +15,7 @@ struct bzt_member {
     char address[BZT_ENDPOINT_NAME_SIZE]; /**< its `group-address`, without the "@port" suffix */
     char role[BZT_GROUP_WORD_SIZE];       /**< leader, follower, replica or joining */
     uint64_t position, lag_bytes, silent_ms;
-    struct bzt_place place;
+    struct bzt_addresses addresses;
 };
 
 /** A group, as one member sees it. */
@@ -36,36 +36,38 @@ struct bzt_group {
 /**
  * A client of a Raft group, which is connected to at most one member at a time. Its owner closes `client`.
  */
-struct bzt_visit {
+struct bzt_group_client {
     struct bzt_endpoint *endpoint; /**< points at the current member */
     struct bzt_client *client;     /**< NULL: not connected */
     struct bzt_group group;        /**< the most recent view of the group */
     struct bzt_error error;        /**< why a call returned false or NULL */
-    struct bzt_place target;       /**< the current member; empty while at the first server */
+    struct bzt_addresses target;   /**< the current member; empty while at the first server */
     bool goes_direct;              /**< the members' own hosts are tried before their announced endpoints */
 };
 
-/** Closes the connection. The next call, which must be bzt_visit_ask(), connects to this member. */
-bool bzt_visit_turn_to_place(struct bzt_visit *visit, const struct bzt_place *place);
-/** Works like bzt_visit_turn_to_place(), for the member of `group` that has this address. */
-bool bzt_visit_turn_to(struct bzt_visit *visit, const char *address);
+/**
+ * Closes the connection. The next call, which must be bzt_group_client_refresh(), connects to this member.
+ */
+bool bzt_group_client_select(struct bzt_group_client *self, const struct bzt_addresses *addresses);
+/** Works like bzt_group_client_select(), for the member of `group` that has this address. */
+bool bzt_group_client_select_member(struct bzt_group_client *self, const char *address);
 
 /**
  * Runs a command of up to five words, terminated by NULL, and returns its text reply. An error reply is a
  * failure.
  */
-struct bzt_reply *bzt_visit_call(struct bzt_visit *visit, const char *const words[]);
+struct bzt_reply *bzt_group_client_call(struct bzt_group_client *self, const char *const words[]);
 
 /**
  * Refreshes `group`. If the group has other members, a short timeout applies, in case this member hangs. If
  * the member does not answer at one of its two addresses, or another server does, the other address is tried.
  */
-bool bzt_visit_ask(struct bzt_visit *visit);
+bool bzt_group_client_refresh(struct bzt_group_client *self);
 
 /**
  * Connects to the leader, and waits up to the connect timeout for one to appear. A connection to a standalone
  * server is kept as it is.
  */
-bool bzt_visit_leader(struct bzt_visit *visit);
+bool bzt_group_client_find_leader(struct bzt_group_client *self);
 
 #endif

@@ -67,19 +67,19 @@ bool bzt_nodes_owner(const char *nodes, uint64_t slot, struct bzt_node *node_out
     return false;
 }
 
-bool bzt_nodes_find_place(const char *addresses, const struct bzt_endpoint *source, const char *name,
-                          struct bzt_node_place *node_out) {
+bool bzt_nodes_find_addresses(const char *reply, const struct bzt_endpoint *source, const char *name,
+                              struct bzt_node_addresses *node_out) {
     unsigned endpoints = 0;
-    struct bzt_node_place node;
-    for (struct bzt_info_line line; bzt_info_next(&addresses, &line);) {
+    struct bzt_node_addresses node;
+    for (struct bzt_info_line line; bzt_info_next(&reply, &line);) {
         snprintf(node.id, sizeof node.id, "%.*s", (int)line.name_size, line.name);
-        if (!bzt_place_read(line.value, source, &node.place))
+        if (!bzt_addresses_read(line.value, source, &node.addresses))
             continue;
-        if (strcmp(node.id, name) == 0 || bzt_address_is(node.place.address, name)) {
+        if (strcmp(node.id, name) == 0 || bzt_address_is(node.addresses.address, name)) {
             *node_out = node;
             return true;
         }
-        if (bzt_address_is(node.place.endpoint, name) || bzt_address_is(node.place.direct, name)) {
+        if (bzt_address_is(node.addresses.endpoint, name) || bzt_address_is(node.addresses.direct, name)) {
             *node_out = node;
             endpoints++;
         }

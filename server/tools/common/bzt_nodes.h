@@ -5,7 +5,7 @@
 #ifndef BLITZDB_TOOLS_NODES_H
 #define BLITZDB_TOOLS_NODES_H
 
-#include "bzt_place.h"
+#include "bzt_addresses.h"
 
 /** Number of slots. */
 enum { BZT_SLOTS = 16384 };
@@ -33,16 +33,16 @@ bool bzt_nodes_find(const char *nodes, const char *name, struct bzt_node *node_o
 bool bzt_nodes_owner(const char *nodes, uint64_t slot, struct bzt_node *node_out, uint64_t *last_out);
 
 /** A line of the reply to CLUSTER ADDRESSES. */
-struct bzt_node_place {
+struct bzt_node_addresses {
     char id[48];
-    struct bzt_place place;
+    struct bzt_addresses addresses;
 };
 
 /**
  * Finds a node in the reply that `source` has given to CLUSTER ADDRESSES. `name` is the node's id, its member
  * address, or an endpoint that no other node has.
  */
-bool bzt_nodes_find_place(const char *addresses, const struct bzt_endpoint *source, const char *name,
-                          struct bzt_node_place *node_out);
+bool bzt_nodes_find_addresses(const char *reply, const struct bzt_endpoint *source, const char *name,
+                              struct bzt_node_addresses *node_out);
 
 #endif

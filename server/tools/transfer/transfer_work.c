@@ -51,13 +51,13 @@ struct bzt_client *bzx_work_connect(struct bzx_work *work, struct bzt_endpoint *
 }
 
 /* Exchanges a connection, which may be NULL, for one to the leader if the server is in a Raft group. */
-static struct bzt_client *turn_to_leader(struct bzx_work *work, struct bzt_endpoint *endpoint,
-                                         struct bzt_client *client) {
-    struct bzt_visit visit = {.endpoint = endpoint, .client = client};
-    if (visit.client == NULL || bzt_visit_leader(&visit))
-        return visit.client;
-    fail_to_connect(work, &visit.error);
-    bzt_client_close(visit.client);
+static struct bzt_client *select_leader(struct bzx_work *work, struct bzt_endpoint *endpoint,
+                                        struct bzt_client *client) {
+    struct bzt_group_client group_client = {.endpoint = endpoint, .client = client};
+    if (group_client.client == NULL || bzt_group_client_find_leader(&group_client))
+        return group_client.client;
+    fail_to_connect(work, &group_client.error);
+    bzt_client_close(group_client.client);
     return NULL;
 }
 
@@ -91,7 +91,7 @@ static bool open_server_source(struct bzx_work *work, struct bzt_endpoint *endpo
     /* An import from Redis reports by itself whether the source has changed. */
     if (!work->options.scans && (client == NULL || !work->options.has_from))
         tell_scan(refusal.text);
-    client = turn_to_leader(work, endpoint, client != NULL ? client : bzx_work_connect(work, endpoint, true));
+    client = select_leader(work, endpoint, client != NULL ? client : bzx_work_connect(work, endpoint, true));
     if (client != NULL)
         work->source =
             bzx_server_source(client, choice.keyspace, choice.pattern, &work->tally, &work->failure);

@@ -14,7 +14,8 @@ struct bzx_deployment {
     struct bzt_endpoint *endpoint;
     bool is_replicated, is_sharded;
     unsigned count;
-    struct bzt_visit visits[BZX_GROUPS_MAX]; /* how each group was last reached; none has a connection */
+    /* These clients remember how each group was last reached. None keeps its connection. */
+    struct bzt_group_client group_clients[BZX_GROUPS_MAX];
     uint8_t owners[BLITZDB_SLOTS];
     bool is_confirmed[BLITZDB_SLOTS]; /* the owner itself has claimed the slot during this refresh */
 };
@@ -25,34 +26,38 @@ struct listing {
     unsigned group;
 };
 
-static bool fail_visit(const struct bzt_visit *visit, struct bzx_failure *failure) {
+static bool fail_group_client(const struct bzt_group_client *group_client, struct bzx_failure *failure) {
     return bzt_interrupted() ? bzx_fail_stopped(failure)
-                             : bzx_fail(failure, BZX_EXIT_FAILED, "%s", visit->error.text);
+                             : bzx_fail(failure, BZX_EXIT_FAILED, "%s", group_client->error.text);
 }
 
 /* Points the shared endpoint at the member that was reached last, or at the first member of a new group. */
-static bool turn_back(const struct bzx_deployment *deployment, struct bzt_visit *visit) {
-    const struct bzt_place last = visit->target;
+static bool select_last_member(const struct bzx_deployment *deployment,
+                               struct bzt_group_client *group_client) {
+    const struct bzt_addresses last = group_client->target;
     if (last.address[0] != '\0')
-        return bzt_visit_turn_to_place(visit, &last);
-    return !deployment->is_sharded || bzt_visit_turn_to(visit, visit->group.leader);
+        return bzt_group_client_select(group_client, &last);
+    return !deployment->is_sharded ||
+           bzt_group_client_select_member(group_client, group_client->group.leader);
 }
 
 static bool reach_leader(struct bzx_deployment *deployment, unsigned group, struct bzx_failure *failure) {
-    struct bzt_visit *visit = &deployment->visits[group];
-    const struct bzt_group known = visit->group;
-    bool is_reached = turn_back(deployment, visit) && bzt_visit_leader(visit);
+    struct bzt_group_client *group_client = &deployment->group_clients[group];
+    const struct bzt_group known = group_client->group;
+    bool is_reached =
+        select_last_member(deployment, group_client) && bzt_group_client_find_leader(group_client);
     if (is_reached && known.state[0] != '\0' &&
-        (visit->group.state[0] == '\0' || (known.id[0] != '\0' && strcmp(known.id, visit->group.id) != 0))) {
-        is_reached = bzt_error_set(&visit->error, "%s is no longer a member of the same Raft group",
-                                   bzt_client_name(visit->client));
-        visit->group = known;
+        (group_client->group.state[0] == '\0' ||
+         (known.id[0] != '\0' && strcmp(known.id, group_client->group.id) != 0))) {
+        is_reached = bzt_error_set(&group_client->error, "%s is no longer a member of the same Raft group",
+                                   bzt_client_name(group_client->client));
+        group_client->group = known;
     }
     if (is_reached)
         return true;
-    bzt_client_close(visit->client);
-    visit->client = NULL;
-    return fail_visit(visit, failure);
+    bzt_client_close(group_client->client);
+    group_client->client = NULL;
+    return fail_group_client(group_client, failure);
 }
 
 struct bzt_client *bzx_deployment_connect(struct bzx_deployment *deployment, unsigned group,
@@ -60,26 +65,27 @@ struct bzt_client *bzx_deployment_connect(struct bzx_deployment *deployment, uns
     assert(group < deployment->count);
     if (!reach_leader(deployment, group, failure))
         return NULL;
-    struct bzt_client *client = deployment->visits[group].client;
-    deployment->visits[group].client = NULL;
+    struct bzt_client *client = deployment->group_clients[group].client;
+    deployment->group_clients[group].client = NULL;
     return client;
 }
 
 struct bzt_reply *bzx_deployment_follower_info(const struct bzx_deployment *deployment, unsigned group,
                                                unsigned member) {
-    struct bzt_visit visit = deployment->visits[group];
-    if (member >= visit.group.count || strcmp(visit.group.members[member].role, "leader") == 0)
+    struct bzt_group_client group_client = deployment->group_clients[group];
+    if (member >= group_client.group.count || strcmp(group_client.group.members[member].role, "leader") == 0)
         return NULL;
     struct bzt_endpoint endpoint =
         *deployment->endpoint; /* The copy borrows all strings except the host and the port. */
     endpoint.host = strdup(endpoint.host);
     endpoint.port = endpoint.socket = NULL;
-    visit.endpoint = &endpoint;
+    group_client.endpoint = &endpoint;
     struct bzt_reply *info = NULL;
-    if (endpoint.host != NULL && bzt_visit_turn_to_place(&visit, &visit.group.members[member].place) &&
-        bzt_visit_ask(&visit))
-        info = bzt_visit_call(&visit, (const char *[]){"INFO", NULL});
-    bzt_client_close(visit.client);
+    if (endpoint.host != NULL &&
+        bzt_group_client_select(&group_client, &group_client.group.members[member].addresses) &&
+        bzt_group_client_refresh(&group_client))
+        info = bzt_group_client_call(&group_client, (const char *[]){"INFO", NULL});
+    bzt_client_close(group_client.client);
     free(endpoint.host);
     free(endpoint.port);
     return info;
@@ -93,12 +99,12 @@ static void list_members(const struct bzx_deployment *deployment, const struct l
     for (const char *rest = listing->nodes; bzt_nodes_next(&rest, &node);) {
         if (strcmp(node.leader_id, leader->id) != 0 || group_out->count == BZT_MEMBERS_MAX)
             continue;
-        struct bzt_node_place found;
-        if (!bzt_nodes_find_place(listing->addresses, deployment->endpoint, node.id, &found))
-            bzt_place_init(&found.place, node.address);
+        struct bzt_node_addresses found;
+        if (!bzt_nodes_find_addresses(listing->addresses, deployment->endpoint, node.id, &found))
+            bzt_addresses_init(&found.addresses, node.address);
         struct bzt_member *member = &group_out->members[group_out->count++];
-        member->place = found.place;
-        memcpy(member->address, found.place.address, sizeof member->address);
+        member->addresses = found.addresses;
+        memcpy(member->address, found.addresses.address, sizeof member->address);
         if (node.is_leader)
             memcpy(group_out->leader, member->address, sizeof group_out->leader);
     }
@@ -121,14 +127,14 @@ static unsigned number_of(struct bzx_deployment *deployment, const struct listin
     struct bzt_group members;
     list_members(deployment, listing, leader, &members);
     for (unsigned group = 0; group < deployment->count; group++)
-        if (share_a_member(&members, &deployment->visits[group].group))
+        if (share_a_member(&members, &deployment->group_clients[group].group))
             return group;
     if (deployment->count == BZX_GROUPS_MAX)
         return BZX_GROUPS_MAX;
-    deployment->visits[deployment->count] =
-        (struct bzt_visit){.endpoint = deployment->endpoint,
-                           .group = members,
-                           .goes_direct = deployment->visits[listing->group].goes_direct};
+    deployment->group_clients[deployment->count] =
+        (struct bzt_group_client){.endpoint = deployment->endpoint,
+                                  .group = members,
+                                  .goes_direct = deployment->group_clients[listing->group].goes_direct};
     deployment->is_sharded = true;
     return deployment->count++;
 }
@@ -161,23 +167,26 @@ static void read_listing(struct bzx_deployment *deployment, const struct listing
 
 /* Reads one group's slot map. A user who may not run CLUSTER NODES can still use a single group. */
 static bool ask_group(struct bzx_deployment *deployment, unsigned group, struct bzx_failure *failure) {
-    struct bzt_visit *visit = &deployment->visits[group];
+    struct bzt_group_client *group_client = &deployment->group_clients[group];
     if (!reach_leader(deployment, group, failure))
         return false;
-    deployment->is_replicated |= visit->group.state[0] != '\0';
+    deployment->is_replicated |= group_client->group.state[0] != '\0';
     struct bzt_reply *nodes =
-        deployment->is_replicated ? bzt_visit_call(visit, (const char *[]){"CLUSTER", "NODES", NULL}) : NULL;
+        deployment->is_replicated
+            ? bzt_group_client_call(group_client, (const char *[]){"CLUSTER", "NODES", NULL})
+            : NULL;
     struct bzt_reply *addresses =
-        nodes != NULL ? bzt_visit_call(visit, (const char *[]){"CLUSTER", "ADDRESSES", NULL}) : NULL;
-    bool is_asked = visit->client != NULL && (nodes != NULL || !deployment->is_sharded);
+        nodes != NULL ? bzt_group_client_call(group_client, (const char *[]){"CLUSTER", "ADDRESSES", NULL})
+                      : NULL;
+    bool is_asked = group_client->client != NULL && (nodes != NULL || !deployment->is_sharded);
     if (is_asked && nodes != NULL)
         read_listing(deployment,
                      &(struct listing){nodes->text, addresses != NULL ? addresses->text : "", group});
     bzt_reply_destroy(nodes);
     bzt_reply_destroy(addresses);
-    bzt_client_close(visit->client);
-    visit->client = NULL;
-    return is_asked || fail_visit(visit, failure);
+    bzt_client_close(group_client->client);
+    group_client->client = NULL;
+    return is_asked || fail_group_client(group_client, failure);
 }
 
 /* A group that cannot be reached keeps the slots that the others say it has. */
@@ -196,7 +205,7 @@ struct bzx_deployment *bzx_deployment_open(struct bzt_endpoint *endpoint, struct
         (void)bzx_fail_memory(failure);
         return NULL;
     }
-    deployment->endpoint = deployment->visits[0].endpoint = endpoint;
+    deployment->endpoint = deployment->group_clients[0].endpoint = endpoint;
     deployment->count = 1;
     if (bzx_deployment_refresh(deployment, failure))
         return deployment;
@@ -231,7 +240,7 @@ unsigned bzx_deployment_group_of(const struct bzx_deployment *deployment, const 
 
 const char *bzx_deployment_id(const struct bzx_deployment *deployment, unsigned group) {
     assert(group < deployment->count);
-    return deployment->visits[group].group.id;
+    return deployment->group_clients[group].group.id;
 }
 
 bool bzx_deployment_should_retry(const struct bzt_reply *reply) {
