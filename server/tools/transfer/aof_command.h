@@ -18,6 +18,12 @@ struct bzx_aof_command {
     size_t argc;
 };
 
+/** The name of a key, and the keyspace that holds it. */
+struct bzx_aof_key {
+    unsigned keyspace;
+    struct bzs_slice name;
+};
+
 /** Returns true if the name of the command is one of these words, which are separated by blanks. */
 static inline bool bzx_aof_is(struct bzx_aof_command command, const char *names) {
     return bzs_slice_is_among(command.argv[0], names);
@@ -35,6 +41,12 @@ unsigned bzx_aof_number_at(struct bzx_aof_command command, size_t index);
 /** Finds the keys of any command, and returns the number of ranges. No range goes beyond the arguments. */
 size_t bzx_aof_find_keys(struct bzx_aof_command command,
                          struct bzs_replay_keys ranges_out[BZS_REPLAY_RANGES_MAX]);
+
+/**
+ * Returns true for a command that moves or copies the key in its first argument. The command runs in
+ * `keyspace`, and `to_out` receives the destination.
+ */
+bool bzx_aof_moves_or_copies(unsigned keyspace, struct bzx_aof_command command, struct bzx_aof_key *to_out);
 
 /** Returns true for a SORT with a pattern, which may read any key. */
 bool bzx_aof_reads_by_pattern(struct bzx_aof_command command);

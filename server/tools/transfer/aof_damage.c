@@ -3,12 +3,6 @@
 /** An argument above this size is assumed to be a value, unless it names an existing key. */
 enum { SUSPECT_SIZE_MAX = 1024 };
 
-/** A key of any keyspace. */
-struct key {
-    unsigned keyspace;
-    struct bzs_slice name;
-};
-
 void bzx_damage_init(struct bzx_damage *damage, blitzdb *db) {
     struct bzs_hash_key random;
     bzs_hash_key_init(&random);
@@ -23,7 +17,7 @@ enum bzx_key_state bzx_damage_state_of(const struct bzx_damage *damage, const vo
     return size == sizeof damage->marker ? BZX_KEY_DAMAGED : BZX_KEY_SUSPECT;
 }
 
-static enum bzx_key_state get_state(struct bzx_damage *damage, struct key key) {
+static enum bzx_key_state get_state(struct bzx_damage *damage, struct bzx_aof_key key) {
     char value[sizeof damage->marker];
     size_t size = 0;
     blitzdb *handle = NULL;
@@ -37,7 +31,7 @@ static enum bzx_key_state get_state(struct bzx_damage *damage, struct key key) {
 }
 
 /** Deletes the key, or gives it a marker. A keyspace that does not exist has no keys to mark. */
-static void set_state(struct bzx_damage *damage, struct key key, enum bzx_key_state state) {
+static void set_state(struct bzx_damage *damage, struct bzx_aof_key key, enum bzx_key_state state) {
     blitzdb *handle = NULL;
     blitzdb_status status = blitzdb_keyspace(damage->db, key.keyspace, &handle);
     if (status == BLITZDB_OK && state == BZX_KEY_ABSENT)
@@ -48,40 +42,25 @@ static void set_state(struct bzx_damage *damage, struct key key, enum bzx_key_st
     damage->has_failed |= status == BLITZDB_NO_MEMORY;
 }
 
-static bool has_marker(struct bzx_damage *damage, struct key key) {
+static bool has_marker(struct bzx_damage *damage, struct bzx_aof_key key) {
     enum bzx_key_state state = get_state(damage, key);
     return state == BZX_KEY_SUSPECT || state == BZX_KEY_DAMAGED;
 }
 
-static void remove_marker(struct bzx_damage *damage, struct key key) {
+static void remove_marker(struct bzx_damage *damage, struct bzx_aof_key key) {
     if (has_marker(damage, key))
         set_state(damage, key, BZX_KEY_ABSENT);
 }
 
-static struct key key_at(const struct bzx_damage *damage, struct bzx_aof_command command, size_t index) {
-    return (struct key){damage->keyspace, command.argv[index]};
-}
-
-/**
- * Returns true for a command that moves or copies the key in its first argument. `target_out` receives the
- * destination.
- */
-static bool is_transfer(const struct bzx_damage *damage, struct bzx_aof_command command,
-                        struct key *target_out) {
-    if (command.argc < 3 || !bzx_aof_is(command, "RENAME RENAMENX COPY MOVE"))
-        return false;
-    size_t option = bzx_aof_find_option(command, 3, "DB");
-    *target_out = key_at(damage, command, 2);
-    if (bzx_aof_is(command, "MOVE"))
-        *target_out = (struct key){bzx_aof_number_at(command, 2), command.argv[1]};
-    else if (option > 0)
-        target_out->keyspace = bzx_aof_number_at(command, option + 1);
-    return true;
+static struct bzx_aof_key key_at(const struct bzx_damage *damage, struct bzx_aof_command command,
+                                 size_t index) {
+    return (struct bzx_aof_key){damage->keyspace, command.argv[index]};
 }
 
 /** Calls `visit` for each key of a command until it returns true, and returns whether it did. */
 static bool visit_keys(struct bzx_damage *damage, struct bzx_aof_command command,
-                       bool (*visit)(struct bzx_damage *damage, struct key key, enum bzs_replay_use use)) {
+                       bool (*visit)(struct bzx_damage *damage, struct bzx_aof_key key,
+                                     enum bzs_replay_use use)) {
     struct bzs_replay_keys ranges[BZS_REPLAY_RANGES_MAX];
     size_t count = bzx_aof_find_keys(command, ranges);
     for (const struct bzs_replay_keys *range = ranges; range < ranges + count; range++)
@@ -91,7 +70,7 @@ static bool visit_keys(struct bzx_damage *damage, struct bzx_aof_command command
     return false;
 }
 
-static bool mark_output(struct bzx_damage *damage, struct key key, enum bzs_replay_use use) {
+static bool mark_output(struct bzx_damage *damage, struct bzx_aof_key key, enum bzs_replay_use use) {
     if (use == BZS_REPLAY_UPDATES || use == BZS_REPLAY_OVERWRITES) {
         set_state(damage, key, BZX_KEY_DAMAGED);
     } else if (use == BZS_REPLAY_MAY_UPDATE) {
@@ -104,20 +83,20 @@ static bool mark_output(struct bzx_damage *damage, struct key key, enum bzs_repl
     return false;
 }
 
-static bool is_damaged_input(struct bzx_damage *damage, struct key key, enum bzs_replay_use use) {
+static bool is_damaged_input(struct bzx_damage *damage, struct bzx_aof_key key, enum bzs_replay_use use) {
     return use != BZS_REPLAY_OVERWRITES && has_marker(damage, key);
 }
 
-static bool clear_output(struct bzx_damage *damage, struct key key, enum bzs_replay_use use) {
+static bool clear_output(struct bzx_damage *damage, struct bzx_aof_key key, enum bzs_replay_use use) {
     if (use == BZS_REPLAY_OVERWRITES)
         remove_marker(damage, key);
     return false;
 }
 
 void bzx_damage_spread(struct bzx_damage *damage, struct bzx_aof_command command) {
-    struct key target;
+    struct bzx_aof_key target;
     damage->has_gaps = true;
-    if (!is_transfer(damage, command, &target)) {
+    if (!bzx_aof_moves_or_copies(damage->keyspace, command, &target)) {
         (void)visit_keys(damage, command, mark_output);
         return;
     }
@@ -129,11 +108,11 @@ void bzx_damage_spread(struct bzx_damage *damage, struct bzx_aof_command command
 }
 
 bool bzx_damage_admit(struct bzx_damage *damage, struct bzx_aof_command command) {
-    struct key target;
+    struct bzx_aof_key target;
     if (!damage->has_gaps || command.argc < 2 || bzx_aof_is(command, "DEL UNLINK GETDEL GETSET"))
         return true;
-    struct key first = key_at(damage, command, 1);
-    if (is_transfer(damage, command, &target)) {
+    struct bzx_aof_key first = key_at(damage, command, 1);
+    if (bzx_aof_moves_or_copies(damage->keyspace, command, &target)) {
         /* The source existed, or the command would not be in the log. */
         if (get_state(damage, first) != BZX_KEY_WHOLE)
             return false;
