@@ -295,7 +295,7 @@ void bzs_wake_if_streams_are_gone(struct bzs_server *server, int64_t period) {
 
 void bzs_wake_after_host_writes(struct bzs_server *server) {
     struct bzs_blocked_clients *clients = &server->blocked_clients;
-    if (!server->is_guest)
+    if (!server->is_embedded)
         return;
     pthread_mutex_lock(&clients->mutex);
     bzs_blocked_clients_signal_written(clients);

@@ -31,8 +31,8 @@ enum { WHOLE_SHARE = 100, DEFAULT_SHARE = 0 };
 
 /** Sets the snapshot's processor share, unless the database belongs to a host program. */
 static blitzdb_status set_share(const struct bzs_keeper *keeper, unsigned percent) {
-    bool is_guest = keeper->context.config->host_db != NULL;
-    return is_guest ? BLITZDB_OK : blitzdb_set_snapshot_share(*keeper->context.db, percent);
+    bool is_embedded = keeper->context.config->host_db != NULL;
+    return is_embedded ? BLITZDB_OK : blitzdb_set_snapshot_share(*keeper->context.db, percent);
 }
 
 /** Writes a snapshot. The server must not be writing another one. */

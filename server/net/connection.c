@@ -70,10 +70,10 @@ struct bzs_connection *bzs_connection_create_named(struct bzs_worker *worker, st
 void bzs_connection_destroy(struct bzs_connection *connection) {
     if (connection == NULL)
         return;
-    const bool is_guest = connection->session.worker->server->is_guest;
+    const bool is_embedded = connection->session.worker->server->is_embedded;
     bzs_session_cancel_suspension(&connection->session);
     bzs_session_deinit(&connection->session);
-    if (is_guest) /* A child of the host program would otherwise keep the connection open. */
+    if (is_embedded) /* A child of the host program would otherwise keep the connection open. */
         connection->stream.transport->finish(&connection->stream);
     connection->stream.transport->close(&connection->stream);
     bzs_tunnel_destroy(connection->tunnel);

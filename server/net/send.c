@@ -124,7 +124,7 @@ static void close_connection(struct bzs_loop *loop, struct bzs_connection *conne
     if (!connection->session.close_now)
         linger(loop, &connection->stream, is_kept);
     /* A socket stays in the epoll set if it is kept, or while a child of a host program has a copy of it. */
-    if ((is_kept || worker->server->is_guest) && connection->stream.fd >= 0)
+    if ((is_kept || worker->server->is_embedded) && connection->stream.fd >= 0)
         epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, connection->stream.fd, NULL);
     /*
      * The socket of a client that sent SHUTDOWN stays open until the process ends. A script that sees the

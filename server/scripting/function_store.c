@@ -28,11 +28,12 @@ void bzs_function_store_invalidate(struct bzs_server *server) {
  */
 static bool has_received_libraries(const struct bzs_call *call) {
     const uint64_t none = pack_counts((struct bzs_function_counts){0, 0});
-    return call->server->is_guest && call->server->served->functions_counted == none && !has_none(call->db);
+    return call->server->is_embedded && call->server->served->functions_counted == none &&
+           !has_none(call->db);
 }
 
 static void check_position(struct bzs_server *server) {
-    if (!server->is_guest && !bzs_server_follows(server))
+    if (!server->is_embedded && !bzs_server_follows(server))
         return;
     uint64_t position = blitzdb_changes_position(server->db);
     if (position != server->served->functions_position) {

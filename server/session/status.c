@@ -8,7 +8,7 @@ static bool may_write(const struct bzs_command *command) {
 
 /** A host program's database refuses a write as unsupported if it is a replica. */
 static void reply_other_status(struct bzs_call *call, blitzdb_status status) {
-    if (status == BLITZDB_UNSUPPORTED && call->server->is_guest && may_write(call->command))
+    if (status == BLITZDB_UNSUPPORTED && call->server->is_embedded && may_write(call->command))
         bzs_reply_error(call->reply, "READONLY You can't write against a read only replica.");
     else
         bzs_reply_error(call->reply, "ERR %s", blitzdb_status_text(status));

@@ -23,6 +23,6 @@ target_sources(
             config_source.c
             compression.c
             compact_limits.c
-            config_guest.c
+            config_embedded.c
             config_change.c
             config_rewrite.c)

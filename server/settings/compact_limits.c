@@ -2,7 +2,7 @@
 
 #include <blitzdb/collection.h>
 
-#include "settings/config_guest.h"
+#include "settings/config_embedded.h"
 
 /**
  * Converts a setting to a limit for the library. The library reads 0 as its default, so a setting of 0
@@ -20,8 +20,8 @@ void bzs_compact_limits_fill(const struct bzs_config *config, blitzdb_options *o
 }
 
 static bool is_ours(const struct bzs_config *config, const char *length_name, const char *size_name) {
-    return config->host_db == NULL || bzs_config_guest_names(config, length_name) ||
-           bzs_config_guest_names(config, size_name);
+    return config->host_db == NULL || bzs_config_embedded_is_given(config, length_name) ||
+           bzs_config_embedded_is_given(config, size_name);
 }
 
 blitzdb_status bzs_compact_limits_set(const struct bzs_config *config, blitzdb *db, uint32_t type,

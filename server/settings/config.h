@@ -17,7 +17,7 @@
  *     config_paths.c    relative paths, which may be inside `dir`
  *     config_source.c   file, environment and command line, in their order
  *     config_group.c    what a member of a group needs
- *     config_guest.c    the text of a program that serves its own database
+ *     config_embedded.c the text of a program that serves its own database
  *     config_change.c   CONFIG SET: several at once, all or none
  *     config_rewrite.c  CONFIG REWRITE: the file again, with the values in force
  *
@@ -238,7 +238,7 @@ struct bzs_config {
     struct bzs_sentinel_settings sentinel;
     uint32_t open_flags; /**< ::blitzdb_open_flags beside those that settings stand for; see embedded.h */
     struct blitzdb
-        *host_db;      /**< the database of the host program if the server is embedded; see config_guest.h */
+        *host_db; /**< the database of the host program if the server is embedded; see config_embedded.h */
     bool is_read_only; /**< the clients of an embedded server may not write */
     bool appendonly_was_set, save_was_set;
     bool save_adds_up; /**< the source being read has named save points already */

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "settings/config_guest.h"
+#include "settings/config_embedded.h"
 #include "settings/config_inert.h"
 
 static void swap_texts(char **one, char **other) {
@@ -74,7 +74,7 @@ static enum bzs_change_result note_setting(struct bzs_config_change *change,
     if (setting->change != BZS_CHANGES && setting->change != BZS_RELOADS)
         return refuse(change, setting->change == BZS_FIXED ? "can't set immutable config"
                                                            : "can't set protected config");
-    if (bzs_config_guest_leaves(change->config, setting->name))
+    if (bzs_config_is_left_to_host(change->config, setting->name))
         return refuse(change, "the program that this server runs in has kept this setting for itself");
     for (size_t i = 0; i < change->count; i++)
         if (change->settings[i] == setting)

@@ -196,7 +196,7 @@ void bzs_run_client_tracking(struct bzs_call *call) {
     struct options options = {.flags = 0};
     struct bzs_peer *peer = bzs_session_peer(call->session);
     bool parsed = read_options(call, &options);
-    if (parsed && bzs_arg_is(call->argv[2], "on") && call->server->is_guest) {
+    if (parsed && bzs_arg_is(call->argv[2], "on") && call->server->is_embedded) {
         bzs_reply_error(call->reply,
                         "ERR client-side caching is refused: the program that this server runs in changes "
                         "keys without sending invalidations, so a cache would go stale");

@@ -38,20 +38,20 @@ static int note_list_element(void *user, const blitzdb_element *element) {
 }
 
 /**
- * Passes all elements to `note`, which fills in `survey_out`. Returns false if there are more than
+ * Passes all elements to `note`, which fills in `stats_out`. Returns false if there are more than
  * `length_max` elements, or if they cannot be read.
  */
 static bool look(struct bzs_call *call, struct bzs_slice key, int64_t length, int64_t length_max,
-                 blitzdb_element_fn note, struct value_stats *survey_out) {
-    *survey_out = (struct value_stats){0};
+                 blitzdb_element_fn note, struct value_stats *stats_out) {
+    *stats_out = (struct value_stats){0};
     return length <= length_max && blitzdb_collection_range(call->db, key.data, key.size, BLITZDB_TYPE_NONE,
-                                                            NULL, note, survey_out, NULL) == BLITZDB_OK;
+                                                            NULL, note, stats_out, NULL) == BLITZDB_OK;
 }
 
 static bool is_packed(struct bzs_call *call, struct bzs_slice key, int64_t length,
-                      const struct bzs_packed_limit *limit, struct value_stats *survey_out) {
-    return look(call, key, length, limit->length_max, note_element, survey_out) &&
-           survey_out->size_max <= limit->size_max;
+                      const struct bzs_packed_limit *limit, struct value_stats *stats_out) {
+    return look(call, key, length, limit->length_max, note_element, stats_out) &&
+           stats_out->size_max <= limit->size_max;
 }
 
 static bool is_packed_list(struct bzs_call *call, struct bzs_slice key, int64_t length) {

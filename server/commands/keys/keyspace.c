@@ -115,7 +115,7 @@ static void run_flushdb(struct bzs_call *call) {
  * back.
  */
 static bool flushall_saves(const struct bzs_call *call) {
-    return !call->server->is_guest && bzs_server_relies_on_snapshots(call->server);
+    return !call->server->is_embedded && bzs_server_relies_on_snapshots(call->server);
 }
 
 static bool flushall_is_long(const struct bzs_call *call) {

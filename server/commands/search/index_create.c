@@ -342,7 +342,7 @@ static blitzdb_status create(struct declaration *declaration, blitzdb_error *err
     blitzdb_status status = create_as(declaration, wanted, has_defaults, error);
     /* The stemmer may be missing because the server is embedded in a program that was written for 0.1.1. The
      * index is then created without English stemming. */
-    if (status == BLITZDB_UNSUPPORTED && wanted != required && (!names_english || server->is_guest))
+    if (status == BLITZDB_UNSUPPORTED && wanted != required && (!names_english || server->is_embedded))
         status = create_as(declaration, required, has_defaults, error);
     if (status != BLITZDB_FORMAT_LIMIT)
         return status;

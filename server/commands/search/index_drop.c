@@ -85,7 +85,7 @@ static void drop(struct bzs_query_context *context, bool with_keys) {
         context->at++;
     if (context->at < call->argc)
         bzs_query_unknown(context, "");
-    else if (call->server->is_guest && bzs_schema_note(context->info->index) == NULL)
+    else if (call->server->is_embedded && bzs_schema_note(context->info->index) == NULL)
         bzs_refuse(call, "ERR the index belongs to the program that this server runs in");
     else if (!with_keys)
         drop_by_name(call, context->query.index);

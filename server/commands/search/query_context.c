@@ -69,7 +69,7 @@ static void check_changeable(void *user, const blitzdb_index_info *info) {
 }
 
 bool bzs_query_may_declare(struct bzs_call *call, const blitzdb_index *index) {
-    if (call->server->is_guest && bzs_schema_note(index) == NULL)
+    if (call->server->is_embedded && bzs_schema_note(index) == NULL)
         return bzs_refuse(call, "ERR the index belongs to the program that this server runs in");
     return !bzs_rights_refuse_index(call, index);
 }

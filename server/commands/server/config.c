@@ -18,7 +18,7 @@
 #include "session/shared/server.h"
 #include "session/shared/totals.h"
 #include "settings/config_change.h"
-#include "settings/config_guest.h"
+#include "settings/config_embedded.h"
 
 static bool is_pattern(struct bzs_slice word) {
     return word.size > 0 &&
@@ -163,8 +163,8 @@ void bzs_config_run_set(struct bzs_call *call) {
     }
     struct bzs_config_change change;
     pthread_mutex_lock(&call->server->change_mutex);
-    if (call->server->is_guest) /* The memory limit and its policy are applied together. */
-        bzs_config_guest_follow(call->server->config);
+    if (call->server->is_embedded) /* The memory limit and its policy are applied together. */
+        bzs_config_copy_from_host(call->server->config);
     enum bzs_change_result result =
         bzs_config_change_begin(&change, call->server->config, (call->argc - 2) / 2, &call->argv[2]);
     struct bzs_slice name = call->argv[2 + 2 * change.failed];

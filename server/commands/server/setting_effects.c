@@ -77,7 +77,7 @@ static bool change_save(struct bzs_server *server, struct bzs_config_change *cha
 static bool change_shutdown(struct bzs_server *server, struct bzs_config_change *change) {
     if (((change->staged.on_sigterm | change->staged.on_sigint) & BZS_SHUTDOWN_SAVE) == 0)
         return true;
-    if (server->is_guest)
+    if (server->is_embedded)
         return refuse(change, "the program that this server runs in handles the signals");
     return server->config->dir != NULL || refuse(change, "this server keeps its data in memory only");
 }
@@ -91,7 +91,7 @@ static bool change_fsync(struct bzs_server *server, struct bzs_config_change *ch
 static bool check_history(struct bzs_server *server, struct bzs_config_change *change) {
     if (change->staged.history_s == 0 && change->staged.history_bytes == 0)
         return true;
-    if (server->is_guest)
+    if (server->is_embedded)
         return refuse(change, "the program that this server runs in calls blitzdb_set_history()");
     return server->logs_writes || refuse(change, "history needs a WAL: set 'dir', and leave 'appendonly' on");
 }

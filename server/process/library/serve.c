@@ -16,7 +16,7 @@
 
 #include "base/plain_locale.h"
 #include "process/instance.h"
-#include "settings/config_guest.h"
+#include "settings/config_embedded.h"
 
 struct blitzdb_server {
     blitzdb *db;
@@ -64,7 +64,7 @@ static blitzdb_status start(blitzdb_server *server) {
         return BLITZDB_NO_MEMORY;
     server->config.host_db = server->db;
     server->config.is_read_only = (server->options.flags & BLITZDB_SERVE_READ_ONLY) != 0;
-    if (!bzs_config_guest_read(&server->config, server->settings, &server->error))
+    if (!bzs_config_embedded_read(&server->config, server->settings, &server->error))
         return status_of(&server->error);
     if (!bzs_messages_open(&server->messages, &server->config)) {
         snprintf(server->error.text, sizeof(server->error.text), "'logfile' %s cannot be opened: %s",

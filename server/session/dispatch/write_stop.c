@@ -16,7 +16,7 @@ bool bzs_write_stop_is_on(const struct bzs_server *server) {
 }
 
 bool bzs_write_stop_refuses_change(struct bzs_call *call) {
-    bool is_refused = call->server->is_guest && call->server->is_read_only;
+    bool is_refused = call->server->is_embedded && call->server->is_read_only;
     if (is_refused)
         bzs_reply_error(call->reply, "READONLY The host program serves its database as read-only.");
     return is_refused;
@@ -35,7 +35,7 @@ static bool host_refuses(struct bzs_call *call) {
 }
 
 bool bzs_write_stop_refuses_now(struct bzs_call *call) {
-    if (call->server->is_guest && host_refuses(call))
+    if (call->server->is_embedded && host_refuses(call))
         return true;
     if (call->server->is_read_only) { /* a transaction never gets as far as EXEC */
         bool writes = (call->command->flags & BZS_WRITE) != 0;

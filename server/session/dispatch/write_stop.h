@@ -27,7 +27,7 @@ bool bzs_write_stop_refuses_now(struct bzs_call *call);
  * well. */
 static inline bool bzs_write_stop_refuses(struct bzs_call *call) {
     bool may_refuse = atomic_load_explicit(&call->server->keeper.has_failed, memory_order_relaxed) ||
-                      call->server->is_read_only || call->server->is_guest;
+                      call->server->is_read_only || call->server->is_embedded;
     return __builtin_expect(may_refuse, 0) && bzs_write_stop_refuses_now(call);
 }
 

@@ -22,7 +22,7 @@
 #include "session/shared/worker.h"
 #include "settings/compact_limits.h"
 #include "settings/compression.h"
-#include "settings/config_guest.h"
+#include "settings/config_embedded.h"
 #include "sharding/cluster.h"
 #include "sharding/directory.h"
 #include "telemetry/telemetry.h"
@@ -50,7 +50,7 @@ unsigned bzs_server_allow_clients(const struct bzs_server *server, unsigned want
     struct rlimit limit;
     if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
         return wanted;
-    if (server->is_guest) {
+    if (server->is_embedded) {
         limit.rlim_cur /= 2;
     } else if (limit.rlim_cur < wanted + own) {
         limit.rlim_cur = limit.rlim_max < wanted + own ? limit.rlim_max : wanted + own;
@@ -68,7 +68,7 @@ void bzs_server_limit_clients(struct bzs_server *server, unsigned worker_count) 
     server->clients_max = allowed;
     if (allowed == wanted)
         return;
-    if (server->is_guest)
+    if (server->is_embedded)
         bzs_say(server->messages, BZS_NOTICE, "maxclients lowered to %u to fit half the limit on open files",
                 allowed);
     else
@@ -100,7 +100,7 @@ static bool has_key_order(blitzdb *db) {
 /** Turns the key order of one database on or off, but leaves an order that a host program has turned on. */
 static blitzdb_status set_key_order(struct bzs_server *server, blitzdb *db, int64_t bit, bool is_wanted) {
     const bool is_hosts =
-        is_wanted ? server->is_guest && has_key_order(db) : (server->ordered_by_host & bit) != 0;
+        is_wanted ? server->is_embedded && has_key_order(db) : (server->ordered_by_host & bit) != 0;
     if (!is_hosts)
         return blitzdb_order_set(db, is_wanted ? BLITZDB_ORDER_BACKGROUND : BLITZDB_ORDER_OFF);
     server->ordered_by_host ^= bit;
@@ -125,18 +125,18 @@ static void apply_ordered_databases(struct bzs_server *server) {
 static void tick(void *user, const blitzdb_stats_info *stats) {
     struct bzs_server *server = user;
     bzs_rates_sample(server, stats);
-    if (!server->is_guest && /* An embedded server leaves the heap to its host. */
+    if (!server->is_embedded && /* An embedded server leaves the heap to its host. */
         bzs_heap_trim_is_due(&server->trim_schedule, server->rates.resident_bytes, stats->memory_bytes))
         bzs_heap_trim();
     apply_ordered_databases(server);
     bzs_cursors_expire(&server->cursors, bzs_clock_ms(CLOCK_MONOTONIC));
     bzs_topics_free_discarded(&server->hub.cached_keys);
-    if (!server->is_guest && server->config->tls.reload_interval_s == 0)
+    if (!server->is_embedded && server->config->tls.reload_interval_s == 0)
         return;
     pthread_mutex_lock(&server->change_mutex);
     bzs_tls_reload_if_changed(&server->tls, &server->config->tls);
-    if (server->is_guest)
-        bzs_config_guest_follow(server->config);
+    if (server->is_embedded)
+        bzs_config_copy_from_host(server->config);
     pthread_mutex_unlock(&server->change_mutex);
 }
 
@@ -181,7 +181,7 @@ static void init_constants(struct bzs_server *server) {
     server->logs_writes = server->config->dir != NULL && server->config->appendonly;
     server->is_read_only =
         server->config->is_read_only || (server->config->open_flags & BLITZDB_OPEN_DETACHED) != 0;
-    server->is_guest = server->config->host_db != NULL;
+    server->is_embedded = server->config->host_db != NULL;
     server->clients_max = (unsigned)server->config->clients_max;
     server->loading = true;
     make_run_id(server->run_id);
@@ -210,7 +210,7 @@ static bool prepare_raft_status(struct bzs_server *server) {
 static bool prepare(struct bzs_server *server) {
     blitzdb *placeholder = NULL;
     bool ready = bzs_loader_init(&server->loader, &server->jobs, server->config, server->messages);
-    ready &= bzs_access_init(&server->access, !server->is_guest);
+    ready &= bzs_access_init(&server->access, !server->is_embedded);
     ready &= server->config->group.address == NULL || prepare_raft_status(server);
     server->stopped_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     server->ready_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
@@ -254,7 +254,7 @@ void bzs_server_note_worker_attached(struct bzs_server *server) {
     if (atomic_fetch_sub(&server->workers_loading, 1) > 1)
         return;
     (void)close_database(atomic_exchange(&server->placeholder, NULL));
-    if (!server->is_guest)
+    if (!server->is_embedded)
         bzs_heap_trim(); /* This returns the memory that only the start has needed. */
     server->loading = false;
     eventfd_write(server->ready_fd, 1);
@@ -266,12 +266,12 @@ void bzs_server_refresh_sessions(struct bzs_server *server) {
 }
 
 static bool limits_memory(const struct bzs_config *config) {
-    return !bzs_config_guest_leaves(config, "maxmemory") ||
-           !bzs_config_guest_leaves(config, "maxmemory-policy");
+    return !bzs_config_is_left_to_host(config, "maxmemory") ||
+           !bzs_config_is_left_to_host(config, "maxmemory-policy");
 }
 
 static bool watches_keys(const struct bzs_config *config) {
-    return !bzs_config_guest_leaves(config, "notify-keyspace-events");
+    return !bzs_config_is_left_to_host(config, "notify-keyspace-events");
 }
 
 blitzdb_status bzs_server_limit_history(const struct bzs_server *server, blitzdb *db, int64_t seconds,
@@ -279,7 +279,7 @@ blitzdb_status bzs_server_limit_history(const struct bzs_server *server, blitzdb
     /* A tool that opens a directory has no settings for it, so the limits stored there must stay. */
     bool is_tool = server->config->open_flags != 0;
     bool applies =
-        server->logs_writes && !server->is_guest && !is_tool && server->config->group.address == NULL;
+        server->logs_writes && !server->is_embedded && !is_tool && server->config->group.address == NULL;
     return applies ? blitzdb_set_history(db, (uint64_t)seconds, (uint64_t)bytes) : BLITZDB_OK;
 }
 
@@ -316,7 +316,7 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
         status = blitzdb_set_memory_limit(db, (uint64_t)config->memory_limit, (unsigned)config->eviction);
     if (status == BLITZDB_OK)
         status = bzs_compact_limits_apply(config, db);
-    if (status == BLITZDB_OK && !bzs_config_guest_leaves(config, "value-compression"))
+    if (status == BLITZDB_OK && !bzs_config_is_left_to_host(config, "value-compression"))
         status = blitzdb_set_codec(db, bzs_compression_codec(config));
     if (status == BLITZDB_OK && watches_keys(config))
         status = blitzdb_watch_keys(db, bzs_events_of_library, server);
@@ -451,7 +451,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_login_limit_deinit(&server->login_limit);
     bzs_served_db_release(server->served);
     (void)close_database(server->placeholder);
-    blitzdb_status status = server->is_guest ? BLITZDB_OK : close_database(server->loader.db);
+    blitzdb_status status = server->is_embedded ? BLITZDB_OK : close_database(server->loader.db);
     if (status != BLITZDB_OK)
         bzs_say(server->messages, BZS_WARNING, "the last sync failed: %s", blitzdb_status_text(status));
     bzs_telemetry_deinit(server->telemetry);

@@ -109,7 +109,7 @@ struct bzs_server {
     struct bzs_served_db *served;        /**< shared with the other servers of the database */
     bool logs_writes;                    /**< The database has a WAL. */
     bool is_read_only;                   /**< The directory must not change, or the host forbids writes. */
-    bool is_guest;                       /**< The process and the database belong to a host program. */
+    bool is_embedded;                    /**< The process and the database belong to a host program. */
     int64_t started_ms;                  /**< Unix time */
     int64_t started_tick_ms;             /**< the start time on the monotonic clock */
     char run_id[41];                     /**< 40 hexadecimal digits, new with every start */

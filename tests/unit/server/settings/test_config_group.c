@@ -7,7 +7,7 @@
 
 #include <blitzdb/blitzdb.h>
 
-#include "settings/config_guest.h"
+#include "settings/config_embedded.h"
 #include "settings/config_place.h"
 
 #define MEMBER "dir absent\nport 7001\n"
@@ -127,11 +127,11 @@ Test(config_group, ends_without_memory) {
 }
 
 /* An embedded server cannot be a member. */
-Test(config_group, is_not_for_guests) {
+Test(config_group, is_not_for_embedded_servers) {
     cr_assert(bzs_config_init(&config));
     cr_assert_eq(blitzdb_open(NULL, NULL, &config.host_db), BLITZDB_OK);
 
-    cr_expect_not(bzs_config_guest_read(&config, "group-address 127.0.0.1", &error));
+    cr_expect_not(bzs_config_embedded_read(&config, "group-address 127.0.0.1", &error));
 
     cr_expect(strstr(error.text, "'group-address' cannot be set") != NULL);
     cr_assert_eq(blitzdb_close(config.host_db), BLITZDB_OK);

@@ -1,4 +1,4 @@
-#include "settings/config_guest.h"
+#include "settings/config_embedded.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -9,21 +9,21 @@
 
 #include "settings/config_place.h"
 
-bool bzs_config_guest_names(const struct bzs_config *config, const char *name) {
+bool bzs_config_embedded_is_given(const struct bzs_config *config, const char *name) {
     const struct bzs_setting *setting = bzs_setting_find(name);
     return setting != NULL && config->said_at[setting - bzs_settings] != NULL;
 }
 
-bool bzs_config_guest_leaves(const struct bzs_config *config, const char *name) {
+bool bzs_config_is_left_to_host(const struct bzs_config *config, const char *name) {
     static const char *const of_database[] = {"maxmemory", "maxmemory-policy",       "appendfsync",
                                               "save",      "notify-keyspace-events", "value-compression"};
     for (size_t i = 0; config->host_db != NULL && i < sizeof(of_database) / sizeof(of_database[0]); i++)
         if (strcmp(name, of_database[i]) == 0)
-            return !bzs_config_guest_names(config, name);
+            return !bzs_config_embedded_is_given(config, name);
     return false;
 }
 
-void bzs_config_guest_follow(struct bzs_config *config) {
+void bzs_config_copy_from_host(struct bzs_config *config) {
     blitzdb_settings_info host = BLITZDB_SETTINGS_INFO_INIT;
     if (blitzdb_settings(config->host_db, &host) != BLITZDB_OK)
         return;
@@ -37,7 +37,7 @@ static bool take_defaults(struct bzs_config *config, const struct bzs_config_pla
         return bzs_config_refuse(place, "there is no database");
     if (host.durability != 0 && host.path == NULL) /* Only a consensus database has a log but no directory. */
         return bzs_config_refuse(place, "a database opened with BLITZDB_OPEN_CONSENSUS cannot be served");
-    bzs_config_guest_follow(config);
+    bzs_config_copy_from_host(config);
     config->threads = 1;
     config->databases = blitzdb_keyspace_count(config->host_db);
     config->appendonly = host.durability != 0;
@@ -82,7 +82,7 @@ static bool validate_embedded(const struct bzs_config *config, const struct bzs_
     };
     for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
         const struct bzs_config_place location = bzs_config_place_of(config, rules[i].name, place);
-        if (rules[i].is_refused && bzs_config_guest_names(config, rules[i].name))
+        if (rules[i].is_refused && bzs_config_embedded_is_given(config, rules[i].name))
             return bzs_config_refuse(&location, "'%s' cannot be set: %s", rules[i].name, rules[i].why);
     }
     return config->renamed_count == 0 ||
@@ -91,16 +91,17 @@ static bool validate_embedded(const struct bzs_config *config, const struct bzs_
 
 /** A host that configures a Unix socket or a TLS port gets no plain port unless it asks for one. */
 static bool close_unnamed_port(struct bzs_config *config, const struct bzs_config_place *place) {
-    if (bzs_config_guest_names(config, "port"))
+    if (bzs_config_embedded_is_given(config, "port"))
         return true;
-    if (bzs_config_guest_names(config, "tls-port"))
+    if (bzs_config_embedded_is_given(config, "tls-port"))
         config->port = 0;
-    else if (config->unixsocket != NULL && !bzs_config_guest_names(config, "bind"))
+    else if (config->unixsocket != NULL && !bzs_config_embedded_is_given(config, "bind"))
         return bzs_config_set_text(place, &config->bind, "");
     return true;
 }
 
-bool bzs_config_guest_read(struct bzs_config *config, const char *text, struct bzs_config_error *error_out) {
+bool bzs_config_embedded_read(struct bzs_config *config, const char *text,
+                              struct bzs_config_error *error_out) {
     const struct bzs_config_place place = {.source = "settings", .error = error_out};
     return take_defaults(config, &place) && parse_copy(config, &place, text) &&
            validate_embedded(config, &place) && close_unnamed_port(config, &place) &&
