@@ -68,7 +68,7 @@ static bool has_only_letters(const char *name) {
 
 struct bzs_command bzs_command_rows[BZS_COMMAND_ROWS_MAX];
 
-/** Copies a declaration, or the nameless row that ends a table, and completes it. */
+/** Copies a command into the catalog and fills in its derived fields. A row without a name ends a table. */
 static struct bzs_command *add_row(const struct bzs_command *declared, const struct bzs_command *parent) {
     struct bzs_command *row = &bzs_command_rows[catalog.row_count++];
     *row = *declared;

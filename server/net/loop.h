@@ -93,7 +93,7 @@ struct bzs_loop {
     int64_t stop_by_ms;           /**< When a stopping loop closes the clients that do not read, or 0. */
     int64_t listen_again_ms;      /**< when to accept again after descriptors ran out; 0: accepting */
     int64_t exhaustion_logged_ms; /**< When the last warning about a lack of descriptors was logged. */
-    struct bzs_link active;       /**< The connections to finish in this iteration. */
+    struct bzs_link active;       /**< The connections to flush at the end of this iteration. */
     struct bzs_link runnable;     /**< The connections with buffered commands for the next iteration. */
     struct bzs_link held;         /**< The connections with held replies. */
     struct bzs_link mailed;       /**< The subscribers (::bzs_peer) that got pushes in this iteration. */

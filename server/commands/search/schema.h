@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief The declaration of an index in the terms of the FT commands.
+ * @brief Describes an index of the library (::blitzdb_index) as the schema that the FT commands use.
  *
- * The options of FT.CREATE that are not part of a declaration are stored in its note, a
+ * FT.CREATE has options that the library does not need. They are stored with the index, as a
  * ::blitzdb_search_note.
  */
 #ifndef BLITZDB_SERVER_SCHEMA_H

@@ -83,8 +83,8 @@ static const char *receive_proof(struct bzs_peer_connection *connection, const c
 }
 
 /**
- * Passes a complete message on. A large Raft message leaves its buffer to the next one. A heartbeat soon
- * follows the last of them, and frees the buffer.
+ * Passes a complete message to the callback. The buffer is kept after a large Raft message, because more are
+ * likely to follow. Any small message, such as the next heartbeat, frees it.
  */
 static void deliver(struct bzs_peer_connection *connection, uint8_t kind) {
     const struct bzs_peer_context *context = connection->context;
