@@ -15,42 +15,42 @@
  * process that has reached its limit of mappings (vm.max_map_count) cannot unmap the middle of a mapping,
  * because that would split it in two.
  */
-struct remnant {
-    struct remnant *next;
+struct pending_unmap {
+    struct pending_unmap *next;
     size_t size;
 };
 
 /* The list is global, because the limit applies to the whole process. */
-static struct remnant *_Atomic remnants;
-/* Only the thread that sets this flag may remove remnants. */
+static struct pending_unmap *_Atomic pending_unmaps;
+/* Only the thread that sets this flag may remove ranges from the list. */
 static atomic_flag is_retrying = ATOMIC_FLAG_INIT;
 
 size_t bzd_page_size(void) {
     return (size_t)sysconf(_SC_PAGESIZE);
 }
 
-static void add_remnant(struct remnant *remnant) {
-    remnant->next = atomic_load(&remnants);
-    while (!atomic_compare_exchange_weak(&remnants, &remnant->next, remnant))
+static void add_pending(struct pending_unmap *range) {
+    range->next = atomic_load(&pending_unmaps);
+    while (!atomic_compare_exchange_weak(&pending_unmaps, &range->next, range))
         continue;
 }
 
-static struct remnant *take_remnant(void) {
-    struct remnant *remnant = atomic_load(&remnants);
-    while (remnant != NULL && !atomic_compare_exchange_weak(&remnants, &remnant, remnant->next))
+static struct pending_unmap *take_pending(void) {
+    struct pending_unmap *range = atomic_load(&pending_unmaps);
+    while (range != NULL && !atomic_compare_exchange_weak(&pending_unmaps, &range, range->next))
         continue;
-    return remnant;
+    return range;
 }
 
-/** Unmaps remnants until the list is empty or the system refuses again. */
-static void unmap_remnants(void) {
+/** Unmaps the pending ranges until the list is empty or the system refuses again. */
+static void retry_pending(void) {
     if (atomic_flag_test_and_set(&is_retrying))
         return;
-    struct remnant *remnant = take_remnant();
-    while (remnant != NULL && munmap(remnant, remnant->size) == 0)
-        remnant = take_remnant();
-    if (remnant != NULL)
-        add_remnant(remnant);
+    struct pending_unmap *range = take_pending();
+    while (range != NULL && munmap(range, range->size) == 0)
+        range = take_pending();
+    if (range != NULL)
+        add_pending(range);
     atomic_flag_clear(&is_retrying);
 }
 
@@ -61,14 +61,14 @@ static void unmap(void *memory, size_t size) {
     if (size == 0)
         return;
     if (munmap(memory, size) == 0) {
-        if (atomic_load_explicit(&remnants, memory_order_relaxed) != NULL)
-            unmap_remnants();
+        if (atomic_load_explicit(&pending_unmaps, memory_order_relaxed) != NULL)
+            retry_pending();
         return;
     }
     (void)madvise(memory, size, MADV_DONTNEED);
-    struct remnant *remnant = memory;
-    remnant->size = size;
-    add_remnant(remnant);
+    struct pending_unmap *range = memory;
+    range->size = size;
+    add_pending(range);
 }
 
 /** Rounds a size up to whole pages. */
