@@ -92,8 +92,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_clear(blitzdb *db
  *
  * A frame contains everything that was logged since the previous frame, including expiries and evictions.
  * While another thread is logging a large change, the call may copy nothing. Call it again after that write.
- * While large frames are frequent, the database keeps two buffers of up to 64 MiB. A call that finds no
- * changes frees them.
+ * While large frames are frequent, the database keeps two buffers. Each has at most 64 MiB, and about
+ * 1/128 of the memory limit at most. A call that finds no changes frees them.
  *
  * @param[in] db the database handle.
  * @param[out] buffer,size a buffer of at least one byte.

@@ -9,11 +9,16 @@ static blitzdb_status enter_consensus(const blitzdb *db) {
 
 /**
  * Begins an exclusive call. After BLITZDB_OK, no other thread can apply frames, propose or change the role
- * until the caller calls bzd_replica_leave().
+ * until the caller calls leave().
  */
 static __attribute__((noinline)) blitzdb_status enter_alone(const blitzdb *db) {
     blitzdb_status status = enter_consensus(db);
     return status == BLITZDB_OK && atomic_exchange(&db->core->replica.is_busy, true) ? BLITZDB_BUSY : status;
+}
+
+static blitzdb_status leave(struct bzd_core *core, blitzdb_status status) {
+    atomic_store_explicit(&core->replica.is_busy, false, memory_order_release);
+    return status;
 }
 
 static void change_role(struct bzd_core *core, bool follows) {
@@ -29,7 +34,7 @@ static void change_role(struct bzd_core *core, bool follows) {
     else
         bzd_consensus_log_lead(&core->log);
     bzd_store_write_release_all(&core->store);
-    bzd_buffer_deinit(&replica->arrived);
+    bzd_frame_buffer_trim(&core->log, &replica->arrived, 0);
     bzd_buffer_deinit(&core->proposal.wal_group);
 }
 
@@ -45,7 +50,7 @@ static __attribute__((cold)) blitzdb_status take_role(const blitzdb *db, bool fo
         status = BLITZDB_CONDITION_FAILED;
     else if (db->core->is_replica != follows)
         change_role(db->core, follows);
-    return bzd_replica_leave(db->core, status);
+    return leave(db->core, status);
 }
 
 blitzdb_status blitzdb_consensus_lead(blitzdb *db) {
@@ -62,10 +67,10 @@ blitzdb_status blitzdb_consensus_clear(blitzdb *db) {
         return status;
     struct bzd_core *core = db->core;
     if (!core->is_replica)
-        return bzd_replica_leave(core, BLITZDB_CONDITION_FAILED);
+        return leave(core, BLITZDB_CONDITION_FAILED);
     bzd_replica_clear(core);
-    bzd_buffer_deinit(&core->replica.arrived);
-    return bzd_replica_leave(core, BLITZDB_OK);
+    bzd_frame_buffer_trim(&core->log, &core->replica.arrived, 0);
+    return leave(core, BLITZDB_OK);
 }
 
 blitzdb_status blitzdb_consensus_propose(blitzdb *db, void *buffer, size_t size, size_t *size_out,
@@ -77,9 +82,9 @@ blitzdb_status blitzdb_consensus_propose(blitzdb *db, void *buffer, size_t size,
     struct bzd_proposal *proposal = &db->core->proposal;
     if (proposal->wal_group.size == 0)
         status = bzd_consensus_log_take(&db->core->log, proposal);
-    *size_out = bzd_proposal_read(proposal, buffer, size);
+    *size_out = bzd_consensus_log_read(&db->core->log, proposal, buffer, size);
     *position_out = *size_out > 0 && proposal->wal_group.size == 0 ? proposal->end : 0;
-    return bzd_replica_leave(db->core, status);
+    return leave(db->core, status);
 }
 
 blitzdb_status blitzdb_consensus_commit(blitzdb *db, uint64_t position) {

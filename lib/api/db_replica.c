@@ -160,14 +160,14 @@ static blitzdb_status take_bytes(struct bzd_core *core, struct bzd_slice bytes) 
         if (status == BLITZDB_BUSY)
             arrived->size = before;
         else
-            bzd_frame_buffer_clear(arrived, &core->replica.large_frames);
+            bzd_frame_buffer_clear(&core->log, arrived);
     }
     return status;
 }
 
 /**
- * Begins a call on a replica. After BLITZDB_OK, the caller has exclusive use of the replica until it calls
- * bzd_replica_leave().
+ * Begins a call on a replica. After BLITZDB_OK, the caller has exclusive use of the replica until it clears
+ * `is_busy`.
  */
 static blitzdb_status enter_replica(const blitzdb *db) {
     blitzdb_status status = bzd_enter_outside(db);
@@ -205,12 +205,11 @@ blitzdb_status blitzdb_changes_apply(blitzdb *db, const void *bytes, size_t size
     if (status != BLITZDB_OK)
         return status;
     status = take_bytes(db->core, bzd_slice_of(bytes, size));
-    if ((status != BLITZDB_OK && status != BLITZDB_BUSY) || bytes == NULL) {
-        bzd_buffer_clear(&db->core->replica.arrived, 0);
-        db->core->replica.large_frames = 0;
-    }
+    if ((status != BLITZDB_OK && status != BLITZDB_BUSY) || bytes == NULL)
+        bzd_frame_buffer_trim(&db->core->log, &db->core->replica.arrived, 0);
     warn_of_hidden_keys(db->core);
-    return bzd_replica_leave(db->core, status);
+    db->core->replica.is_busy = false;
+    return status;
 }
 
 uint64_t blitzdb_changes_position(blitzdb *db) {
@@ -229,11 +228,12 @@ blitzdb_status blitzdb_replica_promote(blitzdb *db) {
     else if (core->dir != NULL)
         status = bzd_checkpoint_run(&core->checkpoint, &(struct bzd_checkpoint_request){0}, NULL);
     if (status == BLITZDB_OK) {
-        bzd_buffer_clear(&core->replica.arrived, 0);
+        bzd_frame_buffer_trim(&core->log, &core->replica.arrived, 0);
         bzd_store_write_acquire_all(&core->store);
         bzd_store_clear_away(&core->store);
         bzd_core_set_replica(core, false);
         bzd_store_write_release_all(&core->store);
     }
-    return bzd_replica_leave(core, status);
+    core->replica.is_busy = false;
+    return status;
 }

@@ -309,9 +309,3 @@ blitzdb_status bzd_replica_apply_group(struct bzd_core *core, struct bzd_slice p
     compress_before(core, payload);
     return apply_at_once(core, payload, needs);
 }
-
-blitzdb_status bzd_replica_leave(struct bzd_core *core, blitzdb_status status) {
-    core->log.frame_buffer_bytes = core->replica.arrived.capacity + core->proposal.wal_group.capacity;
-    atomic_store_explicit(&core->replica.is_busy, false, memory_order_release);
-    return status;
-}

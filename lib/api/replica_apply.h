@@ -36,8 +36,4 @@ blitzdb_status bzd_replica_apply(struct bzd_core *core, struct bzd_slice payload
 blitzdb_status bzd_replica_apply_group(struct bzd_core *core, struct bzd_slice payload,
                                        const struct bzd_replica_needs *needs);
 
-/** Ends an exclusive call, and publishes the size of its frame buffer for the statistics. Returns `status`.
- */
-blitzdb_status bzd_replica_leave(struct bzd_core *core, blitzdb_status status);
-
 #endif

@@ -98,6 +98,24 @@ static bool acquire_briefly(struct bzd_log *log) {
     return true;
 }
 
+static void clear_frame_buffer(struct bzd_log *log, struct bzd_buffer *buffer, size_t keep) {
+    const size_t keep_max = log->frame_keep_max;
+    bzd_buffer_clear(buffer, keep < keep_max ? keep : keep_max);
+    atomic_store_explicit(&log->frame_kept_bytes, buffer->capacity, memory_order_relaxed);
+}
+
+void bzd_frame_buffer_clear(struct bzd_log *log, struct bzd_buffer *buffer) {
+    enum { LARGE_BYTES = 1 << 20, USUAL_CAPACITY = 2 * LARGE_BYTES };
+    log->large_frames = (uint16_t)(log->large_frames << 1 | (buffer->size > LARGE_BYTES));
+    bool has_several = (log->large_frames & (log->large_frames - 1)) != 0;
+    clear_frame_buffer(log, buffer, has_several ? SIZE_MAX : USUAL_CAPACITY);
+}
+
+void bzd_frame_buffer_trim(struct bzd_log *log, struct bzd_buffer *buffer, size_t keep) {
+    log->large_frames = 0;
+    clear_frame_buffer(log, buffer, keep);
+}
+
 /** Frees the large buffers of a log that has nothing to propose. It first releases the log's mutex. */
 static void trim_and_unlock(struct bzd_log *log, struct bzd_proposal *proposal) {
     struct bzd_buffer unused = {.env = log->env};
@@ -105,8 +123,7 @@ static void trim_and_unlock(struct bzd_log *log, struct bzd_proposal *proposal) 
         exchange(&log->collecting, &unused);
     bzd_log_unlock(log);
     bzd_buffer_deinit(&unused);
-    bzd_buffer_clear(&proposal->wal_group, BZD_LOG_KEPT_BYTES);
-    proposal->large_frames = 0;
+    bzd_frame_buffer_trim(log, &proposal->wal_group, BZD_LOG_KEPT_BYTES);
 }
 
 blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *proposal) {
@@ -132,7 +149,7 @@ blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *
     return status;
 }
 
-size_t bzd_proposal_read(struct bzd_proposal *proposal, uint8_t *to, size_t size) {
+size_t bzd_consensus_log_read(struct bzd_log *log, struct bzd_proposal *proposal, uint8_t *to, size_t size) {
     /* The number of bytes by which a frame is longer than its WAL group. */
     enum { LONGER = BZD_FRAME_HEADER_SIZE - BZD_WAL_GROUP_HEADER_SIZE };
     size_t done = 0;
@@ -146,7 +163,7 @@ size_t bzd_proposal_read(struct bzd_proposal *proposal, uint8_t *to, size_t size
         done += count;
         proposal->given += count;
         if (proposal->given == end)
-            bzd_frame_buffer_clear(&proposal->wal_group, &proposal->large_frames);
+            bzd_frame_buffer_clear(log, &proposal->wal_group);
     }
     return done;
 }

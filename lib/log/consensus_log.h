@@ -22,7 +22,6 @@ struct bzd_proposal {
     struct bzd_buffer wal_group; /**< empty if there is no frame */
     size_t given;                /**< the bytes of the frame that were read so far */
     uint64_t end;
-    uint16_t large_frames; /**< see bzd_frame_buffer_clear() */
     uint8_t header[BZD_FRAME_HEADER_SIZE];
 };
 
@@ -54,7 +53,15 @@ blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *
 /**
  * Copies the next bytes of the frame, and returns their number. After its last bytes the proposal is empty.
  */
-size_t bzd_proposal_read(struct bzd_proposal *proposal, uint8_t *to, size_t size);
+size_t bzd_consensus_log_read(struct bzd_log *log, struct bzd_proposal *proposal, uint8_t *to, size_t size);
+
+/**
+ * Empties the buffer of a frame that was proposed or applied. A large buffer keeps its memory while large
+ * frames are frequent, because taking new pages costs much more than copying a frame.
+ */
+void bzd_frame_buffer_clear(struct bzd_log *log, struct bzd_buffer *buffer);
+/** Empties such a buffer when the frames pause, and frees it if its capacity exceeds `keep`. */
+void bzd_frame_buffer_trim(struct bzd_log *log, struct bzd_buffer *buffer, size_t keep);
 
 /**
  * Commits the log up to a position. Returns INVALID if the position is beyond the end of the last proposal.

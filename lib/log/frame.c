@@ -63,10 +63,3 @@ blitzdb_status bzd_frame_decode(struct bzd_slice bytes, struct bzd_frame *frame_
                                                        : bzd_wal_records_are_sound(&frame_out->group));
     return is_sound ? BLITZDB_OK : BLITZDB_CORRUPT;
 }
-
-void bzd_frame_buffer_clear(struct bzd_buffer *buffer, uint16_t *large_frames) {
-    enum { LARGE_BYTES = 1 << 20, USUAL_CAPACITY = 2 * LARGE_BYTES, LARGE_CAPACITY = 64 << 20 };
-    *large_frames = (uint16_t)(*large_frames << 1 | (buffer->size > LARGE_BYTES));
-    bool has_several = (*large_frames & (*large_frames - 1)) != 0;
-    bzd_buffer_clear(buffer, has_several ? LARGE_CAPACITY : USUAL_CAPACITY);
-}

@@ -52,11 +52,4 @@ void bzd_frame_encode_header(uint8_t *header, const struct bzd_frame *frame);
  */
 blitzdb_status bzd_frame_decode(struct bzd_slice bytes, struct bzd_frame *frame_out, size_t *missing_out);
 
-/**
- * Empties the buffer of a frame. A large buffer keeps its memory while large frames are frequent, because new
- * pages cost more than all copies of a frame. `*large_frames` has one bit for each recent frame, which is set
- * if the frame was large. The caller zeroes it when the frames pause.
- */
-void bzd_frame_buffer_clear(struct bzd_buffer *buffer, uint16_t *large_frames);
-
 #endif

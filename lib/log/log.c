@@ -87,8 +87,8 @@ __attribute__((noinline)) void bzd_log_signal(struct bzd_log *log) {
 /* ---- Appending ---- */
 
 /**
- * Grows a buffer of which most is only promised, and copies just its records. realloc() would copy the
- * promised room too, and a long transaction would pay that again after each write to the file.
+ * Grows a buffer that is mostly unused, and copies only its records. realloc() would copy promised room too,
+ * and a long transaction would pay for that again after each write to the file.
  */
 static __attribute__((cold)) blitzdb_status grow_sparse(struct bzd_buffer *buffer, size_t extra) {
     const size_t needed = buffer->size + extra;
@@ -563,11 +563,13 @@ __attribute__((cold)) void bzd_log_stop(struct bzd_log *log) {
 __attribute__((cold)) void bzd_log_follow_memory_limit(struct bzd_log *log, uint64_t limit_bytes) {
     /* The buffers grow after a write has been admitted, so together they must fit into the limit's tolerance.
      */
-    enum { LIMIT_SHARE = 128, KEEP_MIN = 128 * 1024 };
+    enum { LIMIT_SHARE = 128, KEEP_MIN = 128 * 1024, FRAME_KEEP_MAX = 64 << 20 };
     uint64_t share = limit_bytes / LIMIT_SHARE;
-    if (limit_bytes == 0 || share > BZD_LOG_KEPT_BYTES)
-        share = BZD_LOG_KEPT_BYTES;
-    log->keep_max = share < KEEP_MIN ? KEEP_MIN : (size_t)share;
+    if (limit_bytes == 0 || share > FRAME_KEEP_MAX)
+        share = FRAME_KEEP_MAX;
+    const size_t keep_max = share < KEEP_MIN ? KEEP_MIN : (size_t)share;
+    log->frame_keep_max = keep_max;
+    log->keep_max = keep_max < BZD_LOG_KEPT_BYTES ? keep_max : BZD_LOG_KEPT_BYTES;
 }
 
 uint64_t bzd_log_buffer_bytes(struct bzd_log *log) {
@@ -576,5 +578,5 @@ uint64_t bzd_log_buffer_bytes(struct bzd_log *log) {
     if (log->writing && bytes < log->kept_bytes)
         bytes = log->kept_bytes;
     bzd_log_unlock(log);
-    return bytes + log->frame_buffer_bytes;
+    return bytes + log->frame_kept_bytes;
 }

@@ -81,10 +81,9 @@ struct bzd_log {
     _Atomic uint32_t commit_waiters; /**< the threads in bzd_consensus_log_await() */
     _Atomic int status; /**< OK, NO_SPACE or NO_MEMORY (will be tried again) or LOG_FAILED (final) */
     _Atomic int told; /**< the failure that the caller's logger knows of; OK again after a write that works */
-    _Atomic uint32_t format;           /**< see bzd_log_need_format() */
-    _Atomic uint64_t kept_bytes;       /**< the capacity that the two buffers keep between writes */
-    _Atomic size_t keep_max;           /**< A buffer with a larger capacity is freed when it is emptied. */
-    _Atomic size_t frame_buffer_bytes; /**< the capacity for the frame that is being proposed or received */
+    _Atomic uint32_t format;     /**< see bzd_log_need_format() */
+    _Atomic uint64_t kept_bytes; /**< the capacity that the two buffers keep between writes */
+    _Atomic size_t keep_max;     /**< A buffer with a larger capacity is freed when it is emptied. */
     _Atomic uint64_t syncs;
     _Atomic uint64_t last_sync_ns; /**< monotonic time of the last sync */
     /** Frees disk space for a WAL group, or returns false. It may be NULL, and is constant after open. */
@@ -94,6 +93,11 @@ struct bzd_log {
     struct bzd_log_mark mark; /**< the mark that waits to become durable */
     int64_t durable_ms;       /**< the time of the last mark that became durable */
     bool is_fresh; /**< In consensus mode, the collected records do not continue an earlier record. */
+    /* These fields describe the buffer of the frame that is being proposed or applied. */
+    _Atomic size_t frame_keep_max;   /**< the largest capacity that the memory limit allows it to keep */
+    _Atomic size_t frame_kept_bytes; /**< the capacity that it has kept from the last frame */
+    /** One bit for each recent frame, which is set if it was large. Only the buffer's user accesses this. */
+    uint16_t large_frames;
 };
 
 /** Largest record, a batch with all it holds included. */

@@ -61,7 +61,6 @@ struct bzd_replica {
     uint8_t source_id[BZD_DATABASE_ID_SIZE];
     uint32_t keyspaces_needed; /**< the number of keyspaces that the last warning asked for, or 0 */
     struct bzd_buffer arrived; /**< the bytes of the next frame that have arrived so far */
-    uint16_t large_frames;     /**< see bzd_frame_buffer_clear() */
     /* The following fields are used in consensus mode, where snapshots read them. */
     /**
      * The log position from which the data is consistent, or UINT64_MAX while a snapshot is being received.

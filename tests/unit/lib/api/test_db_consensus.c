@@ -545,3 +545,20 @@ Test(db_consensus, keeps_large_buffers_only_while_large_frames_are_frequent) {
     replicate_values(30);
     expect_large_buffers(false);
 }
+
+Test(db_consensus, keeps_no_large_buffers_under_a_small_memory_limit) {
+    OK(blitzdb_set_memory_limit(leader->db, 100 << 20, BLITZDB_EVICTION_NONE));
+    OK(blitzdb_set_memory_limit(one->db, 100 << 20, BLITZDB_EVICTION_NONE));
+    for (int i = 0; i < 3; i++)
+        replicate_values(30);
+    expect_large_buffers(false);
+}
+
+Test(db_consensus, keeps_promised_room_when_it_has_nothing_to_propose) {
+    enum { PROMISED_BYTES = 3 << 20 };
+    struct bzd_log *log = &leader->db->core->log;
+    OK(bzd_log_promise(log, PROMISED_BYTES));
+    agree();
+    cr_assert_geq(log->collecting.capacity, PROMISED_BYTES);
+    bzd_log_withdraw(log, PROMISED_BYTES);
+}
