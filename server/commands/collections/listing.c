@@ -7,7 +7,7 @@
 #include "session/dispatch/offload.h"
 #include "session/shared/shared.h"
 
-enum { CHECK_INTERVAL_BYTES = 1024 * 1024 };
+enum { CHECK_INTERVAL_BYTES = 1024 * 1024, ESTIMATE_CHECKS_MIN = 5 };
 
 /** Returns `size`, or the limit on the client's unsent bytes if that is less. */
 static uint64_t within_output_limit(const struct bzs_call *call, uint64_t size) {
@@ -30,16 +30,20 @@ void bzs_listing_begin(struct bzs_listing *listing, struct bzs_call *call, unsig
     listing->count = count;
     listing->start = bzs_reply_stream_end(call->reply);
     listing->check_size = within_output_limit(call, CHECK_INTERVAL_BYTES);
+    listing->checks = 0;
     listing->shown = listing->absent = listing->held = 0;
     listing->capacity = BZS_INTEGERS_INLINE;
     listing->integers = listing->few;
 }
 
-/** Estimates from the elements so far whether the whole reply is large enough for the job pool. */
+/**
+ * Estimates from the elements so far whether the whole reply is large enough for the job pool. It waits for
+ * several checks, because a few large elements say little about the others.
+ */
 static bool will_be_long(const struct bzs_listing *listing) {
     const uint64_t size = bzs_reply_stream_end(listing->call->reply) - listing->start;
 
-    return size > CHECK_INTERVAL_BYTES / 2 &&
+    return listing->checks >= ESTIMATE_CHECKS_MIN &&
            size / (listing->shown - 1) * *listing->count / BZS_WEIGHT_BYTES >= BZS_LONG_ELEMENTS &&
            listing->shown <= *listing->count / 2; /* A later restart would waste more than it saves. */
 }
@@ -49,6 +53,7 @@ bool bzs_listing_check_size(struct bzs_listing *listing) {
     const uint64_t unsent = call->reply->size - call->reply->sent;
 
     listing->check_size = within_output_limit(call, unsent + CHECK_INTERVAL_BYTES);
+    listing->checks++;
     call->reply->failed |= unsent > listing->check_size;
     if ((listing->shape & BZS_RESTARTABLE) != 0 && !call->reply->failed && bzs_call_may_suspend(call) &&
         will_be_long(listing) && bzs_offload(call))

@@ -45,6 +45,7 @@ struct bzs_listing {
     const uint64_t *count;
     uint64_t start;      /**< the offset of the reply in the output stream */
     uint64_t check_size; /**< the number of unsent bytes above which the size of the reply is checked */
+    unsigned checks;     /**< the number of those checks so far */
     uint64_t shown;      /**< elements so far, absent ones included */
     uint64_t absent;     /**< the number of absent elements among `shown` */
     size_t held;         /**< the number of integers that are buffered for sorting */

@@ -65,3 +65,6 @@ def restarted_reads(stage):
         stage.run("MULTI", long_commands[0])
         expect(len(stage.run("EXEC")[0]) in (40, 80), "a transaction does not restart the read")
         stage.run("FLUSHALL")
+    with stage.pool_held():
+        stage.run("RPUSH k" + " %01100000d" % 1 * 3 + " small" * 200)
+        expect(len(stage.run("LRANGE k 0 -1")) == 203, "a few large elements among small ones need no pool thread")
