@@ -63,7 +63,7 @@ static inline bool matches_class(struct bzs_pattern *pattern, struct bzs_slice c
 
 /** Returns the first position from `at` up to `end` where the result of matching the class is not `matches`.
  */
-static const char *skip_until(struct bzs_slice class, bool matches, const char *at, const char *end) {
+static const char *skip_while(struct bzs_slice class, bool matches, const char *at, const char *end) {
     if (class.size > 2)
         while (at < end && is_in_set(class, (unsigned char)*at) == matches)
             at++;
@@ -84,7 +84,7 @@ static const char *skip(struct bzs_pattern *pattern, struct bzs_slice class, boo
     const ptrdiff_t chunk = class.size < CHUNK_BYTES ? CHUNK_BYTES : 1;
     for (;;) {
         const char *from = at;
-        at = skip_until(class, matches, at, pattern->end - at > chunk ? at + chunk : pattern->end);
+        at = skip_while(class, matches, at, pattern->end - at > chunk ? at + chunk : pattern->end);
         step(pattern, class.size + class.size * (size_t)(at - from) / 4);
         if (at - from < chunk)
             return at;
