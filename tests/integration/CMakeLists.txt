@@ -387,7 +387,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             endif()
             blitzdb_add_script(
                 integration 600 transfer_8 ${run} tools/transfer.py ${cli}
-                --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server unknown_type)
+                --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server unknown_type stream_payloads)
             set(builds --builds ${PROJECT_SOURCE_DIR}/build)
             if(BLITZDB_HAS_LUA)
                 blitzdb_add_script(integration 600 rdb_out ${run} tools/rdb_out.py ${cli} ${builds})

@@ -342,10 +342,7 @@ static void show_summary(struct report *report) {
          blitzdb_stream_list_pending(report->db, NULL, 0, group, &report->span, take_id, &summary, NULL));
     bzs_reply_stream_id(reply, summary.id);
     note(report, blitzdb_stream_list_consumers(report->db, NULL, 0, group, take_busy, &summary, NULL));
-    if (summary.busy_count > 0)
-        bzs_reply_array(reply, summary.busy_count);
-    else
-        bzs_reply_null_array(reply);
+    bzs_reply_array(reply, summary.busy_count);
     bzs_reply_take(reply, &summary.busy);
 }
 

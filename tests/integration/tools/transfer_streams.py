@@ -64,6 +64,9 @@ def stream_payloads(place):
         for key in KEYS:
             same(key, taker.ask("RESTORE", key, LATER, giver.ask("DUMP", key), "ABSTTL", "REPLACE"), b"OK")
         same_streams("RESTORE", target, source)
+    for client in giver, taker:
+        client.ask("XACK", "queue", "g", "1-0", "2-0")
+    same("only an entry without an owner is pending", *(client.ask("XPENDING", "queue", "g") for client in (giver, taker)))
 
 
 def streams_along_every_way(place):
