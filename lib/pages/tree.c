@@ -4,8 +4,8 @@
 #include "pages/intset.h"
 #include "pages/tree_balance.h"
 
-/** Returns true if a place still has the addresses of the blocks on its path. */
-static inline bool has_current_path(struct bzd_tree *tree, const struct bzd_place *place) {
+/** Returns true if a place still has the addresses of the blocks on its path. Only invariants use it. */
+static __attribute__((unused)) bool has_current_path(struct bzd_tree *tree, const struct bzd_place *place) {
     for (unsigned level = 0; level < place->depth; level++)
         if (place->nodes[level] != bzd_heap_at(place->heap, *bzd_tree_link(tree, place, level)))
             return false;
