@@ -16,7 +16,9 @@ static bool save(struct bzx_copy *copy, struct bzx_failure *failure) {
         return true;
     if (!copy->sink->settle(copy->sink, failure))
         return false;
-    copy->source->position(copy->source, copy->state->position);
+    /* A source repeats what it has read last. Right after a seek, that lies before the saved position. */
+    if (copy->has_read || copy->state->position[0] == '\0')
+        copy->source->position(copy->source, copy->state->position);
     copy->state->entries = done_in_all(copy);
     copy->state->left_out = bzx_tally_skipped(copy->tally);
     copy->state->put = copy->put_before + copy->tally->entries;
@@ -27,7 +29,9 @@ static bool begin(struct bzx_copy *copy, struct bzx_failure *failure) {
     copy->progress->total = copy->source->total;
     if (copy->state == NULL)
         return true;
-    copy->put_before = copy->state->put;
+    /* Each run repeats some keys. If those added up, a later run would conclude that keys were lost. */
+    copy->put_before =
+        copy->state->put < copy->sink->initial_keys ? copy->state->put : copy->sink->initial_keys;
     copy->state->has_ended = false;
     copy->progress->begun_with = copy->state->entries - copy->state->left_out;
     if (copy->state->left_out > 0)
@@ -53,6 +57,7 @@ static bool put(struct bzx_copy *copy, const struct bzx_entry *entry, struct bzx
 
 static bool move_all(struct bzx_copy *copy, struct bzx_failure *failure) {
     int64_t saved_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    copy->has_read = true;
     for (;;) {
         struct bzx_entry entry;
         enum bzx_step step = copy->source->next(copy->source, &entry, failure);

@@ -20,6 +20,7 @@ struct bzx_copy {
     struct bzx_progress *progress;
     struct bzx_resume_state *state;    /**< NULL: nothing to go on from */
     uint64_t put_before;               /**< by earlier runs; set by bzx_copy() */
+    bool has_read;                     /**< This run has asked the source for an entry. */
     int64_t save_period_ms;            /**< so much work at most is done again after a kill */
     int keyspace;                      /**< only entries of this one; negative: all */
     const char *pattern;               /**< only entries whose keys match this pattern; NULL: all */

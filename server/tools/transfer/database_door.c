@@ -398,8 +398,9 @@ struct bzx_sink *bzx_database_sink_open(const char *dir, const struct bzx_put_ru
     self->sink = (struct bzx_sink){put, settle, finish, close_sink, tally, .put_index = put_index};
     self->store = (struct bzx_store){NULL, dir, rule->mode == BZX_PUT_SKIP_EXISTING, tally};
     self->store.db = bzx_database_open(dir, BZX_DATABASE_WRITE, failure);
-    if (self->store.db != NULL &&
-        bzx_put_rule_admits(rule, dir, count_keys(self->store.db, 0, BLITZDB_KEYSPACES_MAX), failure))
+    if (self->store.db != NULL)
+        self->sink.initial_keys = count_keys(self->store.db, 0, BLITZDB_KEYSPACES_MAX);
+    if (self->store.db != NULL && bzx_put_rule_admits(rule, dir, self->sink.initial_keys, failure))
         return &self->sink;
     close_sink(&self->sink);
     return NULL;

@@ -179,7 +179,7 @@ struct bzx_sink *bzx_dump_sink_open(const char *path, struct bzx_tally *tally, s
         (void)bzx_fail_memory(failure);
         return NULL;
     }
-    dump->sink = (struct bzx_sink){put, settle, finish, close_sink, tally, put_block, put_index};
+    dump->sink = (struct bzx_sink){put, settle, finish, close_sink, tally, put_block, .put_index = put_index};
     dump->out.fd = -1;
     dump->writer.out = &dump->out;
     dump->started_ms = bzs_clock_ms(CLOCK_REALTIME);

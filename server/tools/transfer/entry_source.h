@@ -81,6 +81,7 @@ struct bzx_sink {
     /** Takes an index, before any entry. It is NULL if the sink cannot hold indexes. */
     bool (*put_index)(struct bzx_sink *sink, const struct bzs_listed_index *index,
                       struct bzx_failure *failure);
+    uint64_t initial_keys; /**< the keys that a database or server held when the sink was opened */
 };
 
 /** Release what was created; NULL is allowed. */

@@ -40,8 +40,8 @@ struct bzx_resume_state {
     char position[BZX_POSITION_SIZE]; /**< "" if nothing was begun */
     uint64_t entries;                 /**< done before the position */
     uint64_t left_out;                /**< of these, what could not be moved */
-    uint64_t put;                     /**< of these, what is in the target; again counts again */
-    bool has_ended;                   /**< nothing was put after this was written */
+    uint64_t put;   /**< of these, what is in the target; keys that the last run repeated count twice */
+    bool has_ended; /**< nothing was put after this was written */
 };
 
 /**

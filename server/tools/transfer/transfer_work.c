@@ -235,6 +235,8 @@ bool bzx_work_open_sink(struct bzx_work *work) {
     if (options->dir == NULL && bzx_work_open_deployment(work) && admit_deployment(work, &rule) &&
         check_target(work))
         work->sink = bzx_routing_sink(work->deployment, rule.mode, &work->tally, &work->failure);
+    if (options->dir == NULL && work->sink != NULL)
+        work->sink->initial_keys = work->baseline.keys;
     return work->sink != NULL;
 }
 

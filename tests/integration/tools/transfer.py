@@ -30,6 +30,7 @@ from server_process import ServerProcess  # noqa: E402
 import transfer_costs  # noqa: E402
 import transfer_hard  # noqa: E402
 import transfer_rdb  # noqa: E402
+import transfer_resume  # noqa: E402
 import transfer_streams  # noqa: E402
 import transfer_whole  # noqa: E402
 from transfer_data import contents, digest, fill, same, write_history  # noqa: E402
@@ -209,8 +210,8 @@ def kill_at_random(place, chance, count, longest_s, state, *words):
             return kills  # the one before was done when it was killed
         process = place.start(*words, "--state-every", 20)
         try:
-            status = process.wait(chance.random() * longest_s)
-            expect(status == 0, "%r ended with %d" % (words, status))
+            place.said = process.communicate(timeout=chance.random() * longest_s)[1].decode()
+            expect(process.returncode == 0, "%r ended with %d: %s" % (words, process.returncode, place.said))
             return kills
         except subprocess.TimeoutExpired:
             process.kill()
@@ -796,7 +797,7 @@ def main():
     if shutil.which(options.redis) is None:
         return 77
     cases = CASES + transfer_hard.CASES + transfer_rdb.CASES + transfer_streams.CASES + transfer_whole.CASES
-    cases += transfer_costs.CASES
+    cases += transfer_costs.CASES + transfer_resume.CASES
     if redis_release(options.redis) >= (8, 0):
         cases.append(transfer_hard.unknown_type)
     chosen = [function for function in cases if not options.cases or function.__name__ in options.cases]
