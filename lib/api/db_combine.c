@@ -1,15 +1,17 @@
 /**
  * Unions, intersections and differences of sets and sorted sets. The members of the result are collected in
- * an array, which is then bulk loaded, or is passed to the caller if it has no target.
+ * an array, which is then bulk loaded, or is passed to the caller if it has no target. A stored result that
+ * is close to one large source is instead made by editing a copy of that source.
  */
 #include <math.h>
 #include <stdlib.h>
 
+#include "api/db_derive.h"
 #include "base/struct_size.h"
-#include "collections/call.h"
 #include "collections/members.h"
 #include "collections/rank_range.h"
 #include "types/type_sorted_set.h"
+#include "types/value_replay.h"
 
 enum { ENOUGH = 1 }; /* ends an iteration early; it is not a status */
 enum { SCATTERED_RUN = 64 };
@@ -26,6 +28,7 @@ struct combining {
     void *user;
     blitzdb_outcome *outcome_out;
     size_t count;
+    const blitzdb_key *keys;
     struct source *sources;
     const struct source *walked;
     size_t skipped; /**< the search for the current member skips this many sources */
@@ -34,6 +37,7 @@ struct combining {
     struct bzd_members table;   /**< a hash table of the members of sources 1 to `last_in_table` */
     size_t last_in_table;       /**< Sources after this index are searched in their own trees. */
     uint64_t length;
+    struct bzd_delta delta;
 };
 
 static bool has_scores(const struct bzd_value *value) {
@@ -222,56 +226,133 @@ static bool belongs_in_table(const struct combining *job, size_t index) {
            (index == 1 && value->type == &bzd_type_sorted_set && count < PUTS_FOR_SEARCH * searches);
 }
 
-/**
- * Begins a stored union of sets with a copy-on-write copy of the source that has at least half of all
- * members, and returns that source or NULL. A source that is small enough to be compact is not copied,
- * because the result may have to be compact.
- */
-static const struct source *copy_largest(struct combining *job) {
+static const struct source *largest_source(const struct combining *job) {
     const struct source *largest = job->sources;
-    uint64_t total = 0;
-    for (const struct source *source = job->sources; source < job->sources + job->count; source++) {
-        total += bzd_value_count(source->value);
+    for (const struct source *source = job->sources; source < job->sources + job->count; source++)
         largest = bzd_value_count(source->value) > bzd_value_count(largest->value) ? source : largest;
-    }
-    const uint64_t count = bzd_value_count(largest->value);
-    if (job->options.target == NULL || has_scores(job->result) || 2 * count < total ||
-        count <= job->members.heap->set_limit.length_max || bzd_tree_is_compact(largest->value->trees)) {
-        job->members.expected_count = count;
-        return NULL;
-    }
-    job->result->trees->root = largest->value->trees->root;
-    bzd_value_retain(job->result);
     return largest;
 }
 
-/** Keeps a member that the copied source lacks. */
-static int unite_new(void *user, const blitzdb_element *element) {
-    struct combining *job = user;
-    struct bzd_found found;
-    return bzd_value_find(job->result, bzd_element_name(element), 0, &found) == NULL ? unite(job, element)
-                                                                                     : 0;
+/**
+ * Returns true if the result should be made by editing a copy of `base`. The members that only `base` has
+ * must reach the result unchanged, and the result must be too large to be compact.
+ */
+static bool is_close_to(const struct combining *job, const struct source *base) {
+    /* An edit costs about as much as loading this many members. Only a union of sets is edited in bulk. */
+    enum { LOADS_FOR_EDIT = 8 };
+    const blitzdb_combine_options *options = &job->options;
+    if (options->target == NULL || options->kind == BLITZDB_INTERSECTION || options->limit != 0 ||
+        options->aggregate == BLITZDB_AGGREGATE_COUNT || base->weight != 1 ||
+        base->value->type != job->result->type)
+        return false;
+    const bool removes = options->kind == BLITZDB_DIFFERENCE;
+    const uint64_t count = bzd_value_count(base->value);
+    uint64_t others = 0;
+    for (const struct source *source = job->sources; source < job->sources + job->count; source++)
+        others += source != base ? bzd_value_count(source->value) : 0;
+    return others * (removes || has_scores(job->result) ? LOADS_FOR_EDIT : 1) <= count &&
+           count - (removes ? others : 0) > job->members.heap->set_limit.length_max &&
+           !bzd_tree_is_compact(base->value->trees);
 }
 
-static int gather(struct combining *job) {
+/** Calls `see` for each member of all sources but `except`, which may be NULL. */
+static int show_sources(struct combining *job, const struct source *except, blitzdb_element_fn see) {
+    int answer = 0;
+    for (job->walked = job->sources; answer == 0 && job->walked < job->sources + job->count; job->walked++)
+        if (job->walked != except)
+            answer = show_all(job->walked->value, see, job);
+    return answer;
+}
+
+/** Adds an edit to the delta if a member of the other sources changes the copy. */
+static int plan_edit(void *user, const blitzdb_element *member) {
+    struct combining *job = user;
+    struct bzd_found found;
+    const blitzdb_element *old = bzd_value_find(job->result, bzd_element_name(member), 0, &found);
+    struct bzd_edit edit = {.kind = BZD_EDIT_PUT, .element = *member};
+    if (job->options.kind == BLITZDB_DIFFERENCE) {
+        if (old == NULL)
+            return BLITZDB_OK;
+        edit.kind = BZD_EDIT_REMOVE;
+        edit.element.score = 0;
+    } else if (old != NULL) {
+        edit.element.score = aggregate(job, member->score, old->score); /* The largest source comes last. */
+        if (edit.element.score == old->score)
+            return BLITZDB_OK;
+    }
+    return bzd_edit_append(&job->delta.edits, &edit);
+}
+
+/**
+ * Makes the result a copy of `base`. Returns CONDITION_FAILED, with an empty result, if that is not possible.
+ *
+ * The copy shares its pages only if it will replace `base`. A snapshot stores each key in full, so a database
+ * with many keys that share pages would need far more memory after a restart than its limit allows.
+ */
+static blitzdb_status copy_base(struct combining *job, const struct source *base) {
+    const blitzdb_key *key = &job->keys[base->index], *target = job->options.target;
+    const bool replaces =
+        key->keyspace == target->keyspace &&
+        bzd_slice_equal(bzd_slice_of(key->data, key->size), bzd_slice_of(target->data, target->size));
+    const struct bzd_value empty = *job->result;
+    blitzdb_status status = BLITZDB_OK;
+    job->delta.base = key;
+    for (unsigned i = 0; i < BZD_TREES_MAX; i++)
+        job->result->trees[i].root = base->value->trees[i].root;
+    bzd_value_retain(job->result);
+    for (unsigned i = 0; i < BZD_TREES_MAX && !replaces && status == BLITZDB_OK; i++)
+        status = bzd_tree_own_all(&job->result->trees[i]);
+    if (status != BLITZDB_OK) {
+        bzd_value_release(job->result);
+        *job->result = empty;
+    }
+    return status;
+}
+
+/** Turns the copy of `base` into the result, and describes the change in the delta. */
+static int edit_copy(struct combining *job, const struct source *base) {
+    struct bzd_buffer *edits = &job->delta.edits;
+    /* A member that several sources have needs one edit with all of its scores. Other edits may be repeated.
+     */
+    const bool aggregates = job->options.kind == BLITZDB_UNION && has_scores(job->result);
+    int answer = show_sources(job, base, aggregates ? unite : plan_edit);
+    for (size_t i = 0; i < job->members.count && answer == 0; i++)
+        answer = plan_edit(job, &job->members.elements[i]);
+    if (answer != 0)
+        return answer;
+    /* The store is a write even if no member changes. Its record needs an edit, so it repeats one member. */
+    if (edits->size == 0)
+        return bzd_value_save(job->result, &(uint64_t){0}, 1, edits);
+    return bzd_value_replay(job->result, bzd_slice_of(edits->data, edits->size));
+}
+
+/** Collects the members of an intersection or a difference. */
+static int sift_sources(struct combining *job) {
     int answer = 0;
     job->skipped = goes_by_pages(job) ? 2 : 1;
     if (job->skipped == 2)
         return bzd_tree_show_common(job->sources[0].value->trees, job->sources[1].value->trees, sift_item,
                                     job);
-    if (job->options.kind != BLITZDB_UNION) {
-        while (answer == 0 && belongs_in_table(job, job->last_in_table + 1)) {
-            job->skipped = ++job->last_in_table;
-            job->table.expected_count = bzd_value_count(job->sources[1].value);
-            answer = show_all(job->sources[job->skipped].value, put_in_table, job);
-        }
-        return answer == 0 ? sift_all(job) : answer;
+    while (answer == 0 && belongs_in_table(job, job->last_in_table + 1)) {
+        job->skipped = ++job->last_in_table;
+        job->table.expected_count = bzd_value_count(job->sources[1].value);
+        answer = show_all(job->sources[job->skipped].value, put_in_table, job);
     }
-    const struct source *copied = copy_largest(job);
-    for (job->walked = job->sources; answer == 0 && job->walked < job->sources + job->count; job->walked++)
-        if (job->walked != copied)
-            answer = show_all(job->walked->value, copied != NULL ? unite_new : unite, job);
-    return answer;
+    return answer == 0 ? sift_all(job) : answer;
+}
+
+/** Builds the result, or only collects its members if there is no target. */
+static int compute(struct combining *job) {
+    const bool is_union = job->options.kind == BLITZDB_UNION;
+    const struct source *base = is_union ? largest_source(job) : job->sources;
+    const blitzdb_status copied = is_close_to(job, base) ? copy_base(job, base) : BLITZDB_CONDITION_FAILED;
+    if (copied != BLITZDB_CONDITION_FAILED)
+        return copied == BLITZDB_OK ? edit_copy(job, base) : copied;
+    job->members.expected_count = is_union ? bzd_value_count(base->value) : 0;
+    const int answer = is_union ? show_sources(job, NULL, unite) : sift_sources(job);
+    bzd_members_deinit(&job->table);
+    return answer >= 0 && job->options.target != NULL ? bzd_members_store(&job->members, job->result)
+                                                      : answer;
 }
 
 static int by_score(const void *a, const void *b) {
@@ -304,16 +385,14 @@ static blitzdb_status combine(void *user, size_t count, blitzdb *const sources[]
     const blitzdb_combine_options *options = &job->options;
     job->count = count;
     job->length = 0;
+    job->delta.edits.size = 0;
     job->result = &result->scope->value->value;
     bzd_value_init(job->result, job->result->trees->home, bzd_type_at(options->type));
     job->last_in_table = 0;
     job->members = job->table = (struct bzd_members){.heap = job->result->trees->home.heap};
     int answer = take_sources(job, sources);
     if (answer == BLITZDB_OK)
-        answer = gather(job);
-    bzd_members_deinit(&job->table);
-    if (answer >= 0 && options->target != NULL)
-        answer = bzd_members_store(&job->members, job->result);
+        answer = compute(job);
     if (answer >= 0 && options->target == NULL)
         show_result(job);
     bzd_members_deinit(&job->members);
@@ -361,7 +440,7 @@ static blitzdb_status keep(blitzdb *db, size_t count, const blitzdb_key sources[
 blitzdb_status blitzdb_combine(blitzdb *db, size_t count, const blitzdb_key sources[],
                                const blitzdb_combine_options *options, blitzdb_element_fn see, void *user,
                                blitzdb_outcome *outcome_out) {
-    struct combining job = {.see = see, .user = user, .outcome_out = outcome_out};
+    struct combining job = {.see = see, .user = user, .outcome_out = outcome_out, .keys = sources};
     blitzdb_status status = read_options(options, &job.options) ? bzd_enter_any(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
@@ -370,8 +449,10 @@ blitzdb_status blitzdb_combine(blitzdb *db, size_t count, const blitzdb_key sour
     job.sources = bzd_alloc(&db->core->env, count * sizeof *job.sources);
     if (job.sources == NULL)
         return BLITZDB_NO_MEMORY;
-    status = blitzdb_derive(db, count, sources, job.options.target, combine, &job,
-                            job.options.target != NULL ? outcome_out : NULL);
+    job.delta.edits.env = &db->core->env;
+    status = bzd_derive(db, count, sources, job.options.target, combine, &job,
+                        job.options.target != NULL ? outcome_out : NULL, &job.delta);
+    bzd_buffer_deinit(&job.delta.edits);
     bzd_free(&db->core->env, job.sources);
     return status;
 }

@@ -8,6 +8,8 @@
  * the locks. In a transaction it is computed under the locks, from the staged data, unless the transaction
  * may pause.
  */
+#include "api/db_derive.h"
+
 #include "collections/reading.h"
 #include "write/assignment.h"
 #include "write/optimistic.h"
@@ -22,6 +24,8 @@ struct derivation {
     blitzdb **handles;
     blitzdb_key *keys;
     struct bzd_assignment result;
+    const struct bzd_delta *delta;
+    bool logs_delta;
     bool is_made; /**< the result matches the current read views */
     bool may_compute_locked;
     blitzdb_outcome outcome;
@@ -86,7 +90,23 @@ static blitzdb_status make(struct derivation *job) {
     job->result.parts.number = 0;
     job->outcome.length = bzd_value_shown_count(value);
     job->is_made = true;
+    job->logs_delta = bzd_delta_is_worth_logging(job->delta, job->db->core);
     return status;
+}
+
+/** Checks that the result fits, and logs it in advance unless its delta will be logged. No key is locked. */
+static blitzdb_status prepare(struct derivation *job) {
+    if (!bzd_assignment_can_fit(&job->result, job->db))
+        return BLITZDB_MEMORY_LIMIT;
+    if (!job->logs_delta)
+        bzd_assignment_prepare(&job->result, job->db);
+    return BLITZDB_OK;
+}
+
+/** Returns CONDITION_FAILED if the whole result must be logged instead. */
+static blitzdb_status store_delta(const struct derivation *job, blitzdb *inside) {
+    return job->logs_delta ? bzd_delta_store(job->delta, &job->result.value, inside, &job->keys[job->count])
+                           : BLITZDB_CONDITION_FAILED;
 }
 
 static blitzdb_status store(struct derivation *job, const blitzdb *inside) {
@@ -98,6 +118,9 @@ static blitzdb_status store(struct derivation *job, const blitzdb *inside) {
     if (status != BLITZDB_OK || !job->is_made)
         return status;
     job->outcome.removed = blitzdb_exists(handle, target->data, target->size) == BLITZDB_OK;
+    status = store_delta(job, handle);
+    if (status != BLITZDB_CONDITION_FAILED)
+        return status;
     return bzd_assignment_store(&job->result, handle, bzd_slice_of(target->data, target->size), true);
 }
 
@@ -141,7 +164,9 @@ static blitzdb_status make_and_stage(struct derivation *job, const struct bzd_sc
         return BLITZDB_MEMORY_LIMIT;
     job->outcome.removed = txn_key->present;
     job->result.is_one_record = true;
-    return bzd_assignment_stage(&job->result, scope->txn, txn_key);
+    status = store_delta(job, job->db);
+    return status != BLITZDB_CONDITION_FAILED ? status
+                                              : bzd_assignment_stage(&job->result, scope->txn, txn_key);
 }
 
 /**
@@ -150,11 +175,10 @@ static blitzdb_status make_and_stage(struct derivation *job, const struct bzd_sc
  */
 static blitzdb_status make_unlocked_and_store(struct derivation *job) {
     blitzdb_status status = make(job);
+    if (status == BLITZDB_OK)
+        status = prepare(job);
     if (status != BLITZDB_OK)
         return status;
-    if (!bzd_assignment_can_fit(&job->result, job->db))
-        return BLITZDB_MEMORY_LIMIT;
-    bzd_assignment_prepare(&job->result, job->db);
     status = locked(job, BLITZDB_SECTION_WRITES, store);
     bzd_parts_log_end(&job->result.parts, job->db->core);
     return status;
@@ -172,10 +196,8 @@ static blitzdb_status make_paused(struct derivation *job, bool stores) {
         bzd_optimistic_pause(section) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     blitzdb_status status = make(job);
-    if (status == BLITZDB_OK && stores && !bzd_assignment_can_fit(&job->result, job->db))
-        status = BLITZDB_MEMORY_LIMIT;
     if (status == BLITZDB_OK && stores)
-        bzd_assignment_prepare(&job->result, job->db);
+        status = prepare(job);
     struct bzd_parts_log logged = *parts;
     const blitzdb_status resumed = bzd_optimistic_add_keys(section, job->keys, job->count + 1);
     job->may_compute_locked = true;
@@ -209,10 +231,10 @@ static blitzdb_status make_and_store(struct derivation *job) {
     return locked(job, BLITZDB_SECTION_WRITES, store);
 }
 
-blitzdb_status blitzdb_derive(blitzdb *db, size_t count, const blitzdb_key sources[],
-                              const blitzdb_key *target, blitzdb_derive_fn derive, void *user,
-                              blitzdb_outcome *outcome_out) {
-    struct derivation job = {.db = db, .count = count, .derive = derive, .user = user};
+blitzdb_status bzd_derive(blitzdb *db, size_t count, const blitzdb_key sources[], const blitzdb_key *target,
+                          blitzdb_derive_fn derive, void *user, blitzdb_outcome *outcome_out,
+                          const struct bzd_delta *delta) {
+    struct derivation job = {.db = db, .count = count, .derive = derive, .user = user, .delta = delta};
     blitzdb_status status = derive != NULL ? bzd_enter_any(db) : BLITZDB_INVALID;
     if (status == BLITZDB_OK)
         status = db->scope == NULL || db->scope->txn != NULL
@@ -231,4 +253,10 @@ blitzdb_status blitzdb_derive(blitzdb *db, size_t count, const blitzdb_key sourc
         *outcome_out = job.outcome;
     deinit(&job);
     return status;
+}
+
+blitzdb_status blitzdb_derive(blitzdb *db, size_t count, const blitzdb_key sources[],
+                              const blitzdb_key *target, blitzdb_derive_fn derive, void *user,
+                              blitzdb_outcome *outcome_out) {
+    return bzd_derive(db, count, sources, target, derive, user, outcome_out, NULL);
 }

@@ -5,6 +5,7 @@ target_sources(
             members.c
             put_in_place.c
             rank_range.c
+            delta.c
             editing.c
             request.c
             call.c

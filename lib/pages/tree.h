@@ -17,6 +17,9 @@
  * NO_MEMORY.
  */
 blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place);
+/** Copies all shared pages and nodes. It may return NO_MEMORY, or CONDITION_FAILED if an item is in a blob.
+ */
+blitzdb_status bzd_tree_own_all(struct bzd_tree *tree);
 
 /**
  * Inserts an item before a place or, in a hashed tree, into the place's page. It may return NO_MEMORY, or

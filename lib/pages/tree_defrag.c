@@ -1,5 +1,6 @@
 /**
  * Defragments a tree, by moving its blocks out of the regions that their arena wants to return to the system.
+ * Ending the sharing of a tree is a similar pass over its pages.
  */
 #include "pages/tree.h"
 #include "pages/tree_balance.h"
@@ -70,13 +71,30 @@ static size_t move_blobs(const struct bzd_tree *tree, struct bzd_page *page) {
     return bytes;
 }
 
+/** Sets the place to the item at `*rank`, and advances `*rank` to the following page. */
+static void enter_next_page(struct bzd_place *place, const struct bzd_tree *tree, uint64_t *rank) {
+    bzd_place_at_rank(place, tree, *rank);
+    *rank += bzd_page_is_intset(place->page) ? place->page->head.size - *rank
+                                             : place->page->head.count - place->index;
+}
+
+blitzdb_status bzd_tree_own_all(struct bzd_tree *tree) {
+    blitzdb_status status = BLITZDB_OK;
+    for (uint64_t rank = 0; status == BLITZDB_OK && rank < bzd_tree_count(tree->home.heap, tree->root);) {
+        struct bzd_place place;
+        enter_next_page(&place, tree, &rank);
+        const bool has_blob =
+            memchr(bzd_page_sizes(place.page), BZD_BLOB_MARK, place.page->head.count) != NULL;
+        status = has_blob ? BLITZDB_CONDITION_FAILED : bzd_tree_own(tree, &place);
+    }
+    return status;
+}
+
 size_t bzd_tree_defrag(struct bzd_tree *tree, uint64_t *rank) {
     struct bzd_heap *heap = tree->home.heap;
     struct bzd_place place;
     size_t bytes = 0;
-    bzd_place_at_rank(&place, tree, *rank);
-    *rank +=
-        bzd_page_is_intset(place.page) ? place.page->head.size - *rank : place.page->head.count - place.index;
+    enter_next_page(&place, tree, rank);
     for (unsigned level = 0; level <= place.depth; level++) {
         bzd_ref *link = bzd_tree_link(tree, &place, level);
         if (bzd_head_is_shared(bzd_heap_head(heap, *link)))
