@@ -416,6 +416,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 600 check_tool ${run} tools/check_tool.py ${server}
             --check $<TARGET_FILE:blitzdb-check>)
+        if(NOT CMAKE_CROSSCOMPILING AND thread_sanitizer_at EQUAL -1)
+            blitzdb_add_script(integration 300 interruptions ${run} tools/interruptions.py ${server})
+        endif()
         if(TARGET blitzdb-top)
             blitzdb_add_script(
                 integration 600 top_tool ${run} tools/top_tool.py ${server}

@@ -12,6 +12,7 @@
 #include "base/import_marks.h"
 #include "progress_line.h"
 #include "raft/storage/audit.h"
+#include "staged_directory.h"
 
 /* What is asked for, and what the callbacks need. */
 struct request {
@@ -117,14 +118,22 @@ static bool may_read(const struct request *request) {
     return refused == NULL;
 }
 
-/** Warns of an unfinished import, and marks a salvaged copy too. Returns false if that fails. */
-static bool report_partial_import(const struct request *request) {
-    bzs_import_warn(request->dir);
-    if (request->out == NULL || bzs_import_mark_directory(request->out) == BLITZDB_OK)
-        return true;
-    (void)fprintf(stderr, "%s: cannot create %s/%s\n", request->program, request->out,
-                  BZS_IMPORT_PARTIAL_FILE);
-    return false;
+struct salvage {
+    const struct request *request;
+    const blitzdb_check_options *options;
+    blitzdb_check_result *result;
+};
+
+/** Writes the salvaged copy, including the mark of an unfinished import. */
+static blitzdb_status salvage_into(void *user, const char *path) {
+    const struct salvage *salvage = user;
+    blitzdb_error *error = salvage->options->error;
+    blitzdb_status status = blitzdb_salvage(salvage->request->dir, path, salvage->options, salvage->result);
+    if (status != BLITZDB_OK || !salvage->request->is_partial_import ||
+        bzs_import_mark_directory(path) == BLITZDB_OK)
+        return status;
+    (void)snprintf(error->text, sizeof error->text, "cannot create %.400s/%s", path, BZS_IMPORT_PARTIAL_FILE);
+    return BLITZDB_IO;
 }
 
 /** Returns false, with a message, if the report could not be written. */
@@ -144,9 +153,10 @@ static int run(struct request *request) {
     options.progress = show_progress;
     options.progress_user = request;
     options.error = &error;
-    blitzdb_status status = request->out != NULL
-                                ? blitzdb_salvage(request->dir, request->out, &options, &result)
-                                : blitzdb_verify(request->dir, &options, &result);
+    struct salvage salvage = {request, &options, &result};
+    blitzdb_status status = request->out != NULL ? bzt_staged_directory_write(request->dir, request->out,
+                                                                              salvage_into, &salvage, &error)
+                                                 : blitzdb_verify(request->dir, &options, &result);
     progress_line_clear(&request->progress);
     bool is_done = request->out != NULL ? status == BLITZDB_OK : is_about_damage(status, &result);
     if (!is_done) {
@@ -155,7 +165,9 @@ static int run(struct request *request) {
     }
     print_summary(request, &result);
     const bool is_reported = flush_report(request->program);
-    if ((request->is_partial_import && !report_partial_import(request)) || !is_reported)
+    if (request->is_partial_import)
+        bzs_import_warn(request->dir);
+    if (!is_reported)
         return BZK_CHECK_TROUBLE;
     return result.damages == 0 ? 0 : BZK_CHECK_DAMAGE;
 }

@@ -19,7 +19,8 @@ add_library(
     bzt_group.c
     bzt_nodes.c
     bzt_addresses.c
-    progress_line.c)
+    progress_line.c
+    staged_directory.c)
 target_include_directories(blitzdb_tools_common PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(
     blitzdb_tools_common

@@ -1,13 +1,9 @@
 #include "history_tool.h"
 
-#include <dirent.h>
-#include <errno.h>
 #include <inttypes.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/import_marks.h"
 #include "bzt_interrupt.h"
@@ -18,6 +14,7 @@
 #include "raft/storage/audit.h"
 #include "raft/storage/history_source.h"
 #include "sharding/recovered_shard.h"
+#include "staged_directory.h"
 
 enum { EXIT_USAGE = 2, EXIT_INTERRUPTED = 130, WITHIN_MS = 3600 * 1000 };
 
@@ -45,6 +42,7 @@ struct tool {
     const char *dir, *output, *time, *within;
     uint64_t position; /**< UINT64_MAX if the user gave no position */
     int64_t time_ms;
+    blitzdb_history_point point; /**< the point to restore, and afterwards the point that was restored */
     struct history_events events;
     blitzdb_history_options options;
     blitzdb_error error;
@@ -168,20 +166,6 @@ static int run_history(struct tool *tool) {
 
 /* ---- Restoring ---- */
 
-static blitzdb_status refuse_output(struct tool *tool) {
-    snprintf(tool->error.text, sizeof tool->error.text, "cannot create %.150s: %s", tool->output,
-             strerror(errno));
-    return BLITZDB_IO;
-}
-
-/** Makes the new name of a directory durable. */
-static int sync_parent(const char *path) {
-    const blitzdb_env *env = blitzdb_env_default();
-    char parent[PATH_MAX];
-    snprintf(parent, sizeof parent, "%s/..", path);
-    return errno = env->sync_dir(env->user, parent);
-}
-
 /** Removes the slot map and the keys of other shards from the new database. */
 static blitzdb_status detach_from_cluster(struct tool *tool, const char *path) {
     const blitzdb_options options = {.struct_size = sizeof options,
@@ -205,16 +189,6 @@ static blitzdb_status detach_from_cluster(struct tool *tool, const char *path) {
     return status;
 }
 
-/** Removes the files of an unfinished database. The directory was empty before, so it has no others. */
-static void discard_files(const char *path) {
-    DIR *directory = opendir(path);
-    if (directory == NULL)
-        return;
-    for (const struct dirent *entry; (entry = readdir(directory)) != NULL;)
-        unlinkat(dirfd(directory), entry->d_name, 0);
-    closedir(directory);
-}
-
 static blitzdb_status copy_import_mark(struct tool *tool, const char *path) {
     if (!bzs_import_directory_is_marked(tool->dir) || bzs_import_mark_directory(path) == BLITZDB_OK)
         return BLITZDB_OK;
@@ -227,47 +201,18 @@ static blitzdb_status copy_import_mark(struct tool *tool, const char *path) {
  * Writes the new database into a directory, and copies the mark of an unfinished import. The mark is a file
  * and has no log position, so it is copied even if the restored point precedes the import.
  */
-static blitzdb_status restore_into(struct tool *tool, const char *path, blitzdb_history_point *point) {
-    blitzdb_status status = blitzdb_history_restore(tool->dir, path, &tool->options, point);
-    if (status != BLITZDB_OK)
-        return status;
-    if (tool->options.source != NULL)
+static blitzdb_status restore_into(void *user, const char *path) {
+    struct tool *tool = user;
+    blitzdb_status status = blitzdb_history_restore(tool->dir, path, &tool->options, &tool->point);
+    if (status == BLITZDB_OK && tool->options.source != NULL)
         status = detach_from_cluster(tool, path);
-    if (status == BLITZDB_OK)
-        status = copy_import_mark(tool, path);
-    if (status != BLITZDB_OK && status != BLITZDB_LOCKED)
-        discard_files(path);
-    return status;
-}
-
-/**
- * Restores under a temporary name and then renames the result, because a server would mistake the directory
- * of a killed run for a new, empty database. An existing directory may be a mount point, so it is written
- * directly.
- */
-static blitzdb_status restore(struct tool *tool, blitzdb_history_point *point) {
-    if (access(tool->output, F_OK) == 0)
-        return restore_into(tool, tool->output, point);
-    char partial[PATH_MAX], lock[PATH_MAX + 8];
-    size_t size = strlen(tool->output);
-    while (size > 1 && tool->output[size - 1] == '/')
-        size--;
-    snprintf(partial, sizeof partial, "%.*s.partial-XXXXXX", (int)size, tool->output);
-    if (mkdtemp(partial) == NULL)
-        return refuse_output(tool);
-    blitzdb_status status = restore_into(tool, partial, point);
-    if (status == BLITZDB_OK)
-        return rename(partial, tool->output) == 0 && sync_parent(tool->output) == 0 ? status
-                                                                                    : refuse_output(tool);
-    snprintf(lock, sizeof lock, "%s/LOCK", partial);
-    unlink(lock);
-    rmdir(partial);
-    return status;
+    return status == BLITZDB_OK ? copy_import_mark(tool, path) : status;
 }
 
 static int run_recover(struct tool *tool) {
-    blitzdb_history_point point = {tool->time_ms, tool->position};
-    blitzdb_status status = restore(tool, &point);
+    tool->point = (blitzdb_history_point){tool->time_ms, tool->position};
+    blitzdb_status status =
+        bzt_staged_directory_write(tool->dir, tool->output, restore_into, tool, &tool->error);
     if (status == BLITZDB_OK) {
         progress_line_clear(&tool->progress);
         if (bzs_import_directory_is_marked(tool->output)) {
@@ -281,7 +226,7 @@ static int run_recover(struct tool *tool) {
                     "To get them, recover a point at which a group owned their slots.\n",
                     tool->foreign_key_count);
         printf("%s holds the data as of position %" PRIu64 ", which the log had reached at %s.\n",
-               tool->output, point.position, history_time_print(point.time_ms).text);
+               tool->output, tool->point.position, history_time_print(tool->point.time_ms).text);
         return EXIT_SUCCESS;
     }
     int exit_status = fail(tool, status);

@@ -1,0 +1,123 @@
+#!/usr/bin/python3
+"""Kills a program several times at each of its system calls of some kind, and then lets the same command finish.
+
+    interruptions.py --server build/dev/bin/blitzdb-server [CASE...]
+"""
+
+import argparse
+import contextlib
+import fcntl
+import itertools
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from server_process import TIMEOUT_S, ServerProcess, stopped_at_end
+from transfer_data import same
+from wire import Client, expect
+
+SKIPPED = 77
+REPEATS = 3
+CASES = []
+
+
+def case(function):
+    CASES.append(function)
+    return function
+
+
+def run(status, *command):
+    done = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT_S)
+    expect(done.returncode == status, repr(done))
+    return done.stdout + done.stderr
+
+
+def is_killed(call, number, *command):
+    """Kills a command before one of its system calls. Returns false if the command succeeds with fewer calls."""
+    tracer = "strace", "-qq", "-o", os.devnull, "-e", "inject=/^%s:signal=KILL:when=%d" % (call, number)
+    done = subprocess.run([*tracer, *command], capture_output=True, text=True, timeout=TIMEOUT_S)
+    expect(done.returncode in (0, -signal.SIGKILL), repr(done))
+    return done.returncode != 0
+
+
+@contextlib.contextmanager
+def running(*arguments):
+    with stopped_at_end(ServerProcess("blitzdb-server", *arguments)) as server:
+        yield server.socket, Client(server)
+
+
+def make_directory_commands():
+    """Creates the database `data`, and returns the commands that copy it to `out`."""
+    with running("--dir", "data") as (_, client):
+        client.ask("SET", "key", "value")
+    position = re.findall(r"position (\d+)", run(0, "blitzdb-cli", "history", "--dir", "data"))[1]
+    return [("blitzdb-check", "data", "--salvage", "out"),
+            ("blitzdb-cli", "recover", "--dir", "data", "--position", position, "-o", "out")]
+
+
+def sweep_directory(command, call, exists):
+    for number in itertools.count(1):
+        if exists:
+            os.mkdir("out")
+        kills = 0
+        while kills < REPEATS and not os.path.exists("out/MANIFEST"):
+            same("whether the unfinished output exists", os.path.exists("out"), exists)
+            kills += is_killed(call, number, *command)
+        if not os.path.exists("out/MANIFEST"):
+            run(0, *command)
+        same("the directories", sorted(os.listdir()), ["data", "out"])
+        same("the files", sorted(os.listdir("out")), ["LOCK", "MANIFEST", "import-partial", "snapshot-%016x" % 1])
+        expect("value" in run(0, "blitzdb-cli", "--dir", "out", "get", "key"), "the key is missing")
+        shutil.rmtree("out")
+        if kills == 0:
+            return
+
+
+@case
+def new_directories():
+    commands = make_directory_commands()
+    Path("data/import-partial").touch()
+    for command in commands:
+        sweep_directory(command, "fsync", exists=False)
+        sweep_directory(command, "pwrite", exists=True)
+
+
+@case
+def staging_directory_in_use():
+    salvage, _ = make_directory_commands()
+    staging = shutil.copytree("data", "out.partial-blitzdb")
+    expect("File exists" in run(2, "blitzdb-check", staging, "--salvage", "out"), "the source is reused")
+    with running("--dir", staging):
+        expect("in use" in run(2, *salvage), "the directory of a server is reused")
+    other_run = os.open(staging, os.O_RDONLY)
+    fcntl.flock(other_run, fcntl.LOCK_EX)
+    expect("in use" in run(2, *salvage), "the directory of another run is reused")
+    os.close(other_run)
+    expect("value" in run(0, "blitzdb-cli", "--dir", staging, "get", "key"), "the key is missing")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("--server", required=True)
+    parser.add_argument("cases", nargs="*")
+    options = parser.parse_args()
+    if shutil.which("strace") is None or subprocess.run(["strace", "-qq", "-o", os.devnull, "true"]).returncode != 0:
+        print("strace is not installed or may not trace")
+        sys.exit(SKIPPED)
+    os.environ["PATH"] = str(Path(options.server).resolve().parent) + os.pathsep + os.environ["PATH"]
+    os.environ["ASAN_OPTIONS"] = os.environ.get("ASAN_OPTIONS", "") + ":detect_leaks=0"  # It fails under a tracer.
+    for function in CASES:
+        if not options.cases or function.__name__ in options.cases:
+            print(function.__name__, flush=True)
+            with tempfile.TemporaryDirectory(prefix="blitzdb-test-") as folder:
+                os.chdir(folder)
+                function()
+
+
+if __name__ == "__main__":
+    main()
