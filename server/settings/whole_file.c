@@ -1,14 +1,20 @@
 #include "settings/whole_file.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "settings/config_place.h"
+
+/* A temporary file has the name of its target, this infix and the id of the writing process. */
+#define INFIX ".rewrite-"
+enum { PID_MAX = 1 << 22 }; /* This is the limit of Linux. */
 
 char *bzs_whole_file_read(const char *path, size_t *size_out) {
     FILE *stream = fopen(path, "re");
@@ -29,20 +35,50 @@ char *bzs_whole_file_read(const char *path, size_t *size_out) {
     return text;
 }
 
+static DIR *open_folder(const char *path) {
+    char folder[BZS_CONFIG_VALUE_SIZE];
+    const char *slash = strrchr(path, '/');
+    snprintf(folder, sizeof(folder), "%.*s", slash != NULL ? (int)(slash - path + 1) : 1,
+             slash != NULL ? path : ".");
+    return opendir(folder);
+}
+
 /**
  * Syncs the directory to make the rename durable. A failure is ignored, because the new file is already in
  * place.
  */
 static void sync_folder(const char *path) {
-    char folder[BZS_CONFIG_VALUE_SIZE];
-    const char *slash = strrchr(path, '/');
-    snprintf(folder, sizeof(folder), "%.*s", slash != NULL ? (int)(slash - path + 1) : 1,
-             slash != NULL ? path : ".");
-    int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd < 0)
+    DIR *folder = open_folder(path);
+    if (folder == NULL)
         return;
-    (void)fsync(fd);
-    close(fd);
+    (void)fsync(dirfd(folder));
+    closedir(folder);
+}
+
+/**
+ * Returns true if a suffix belongs to a temporary file that no other process is writing. In a container, a
+ * killed server usually had the same process id as this one.
+ */
+static bool is_leftover(const char *suffix) {
+    char *end;
+    if (strncmp(suffix, INFIX, strlen(INFIX)) != 0)
+        return false;
+    const long pid = strtol(suffix + strlen(INFIX), &end, 10);
+    return *end == '\0' && pid > 0 && pid <= PID_MAX &&
+           (pid == getpid() || (kill((pid_t)pid, 0) != 0 && errno == ESRCH));
+}
+
+/** Removes the temporary files that killed servers have left, which may hold old passwords. */
+static void remove_leftovers(const char *path) {
+    const char *slash = strrchr(path, '/'), *name = slash != NULL ? slash + 1 : path;
+    const size_t size = strlen(name);
+    DIR *folder = open_folder(path);
+    if (folder == NULL)
+        return;
+    for (const struct dirent *entry; (entry = readdir(folder)) != NULL;)
+        if (strncmp(entry->d_name, name, size) == 0 && is_leftover(entry->d_name + size))
+            (void)unlinkat(dirfd(folder), entry->d_name, 0);
+    closedir(folder);
 }
 
 static bool copy_mode(int fd, const char *path) {
@@ -78,7 +114,8 @@ int bzs_whole_file_replace(const char *name, bzs_file_writer *writer, void *user
     const char *path = realpath(name, resolved) != NULL ? resolved : name;
     if (path == name && errno != ENOENT)
         return errno;
-    snprintf(temporary, sizeof(temporary), "%s.rewrite-%ld", path, (long)getpid());
+    remove_leftovers(path);
+    snprintf(temporary, sizeof(temporary), "%s" INFIX "%ld", path, (long)getpid());
     int fd = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
     int error = fd >= 0 ? fill(fd, path, writer, user) : errno;
     if (error == 0 && rename(temporary, path) != 0)

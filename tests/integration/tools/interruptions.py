@@ -101,6 +101,21 @@ def staging_directory_in_use():
     expect("value" in run(0, "blitzdb-cli", "--dir", staging, "get", "key"), "the key is missing")
 
 
+@case
+def temporary_files_of_killed_servers():
+    """The name of such a file contains a process id. A file of another process that still runs is kept."""
+    with subprocess.Popen(["true"]) as ended:
+        pass
+    kept = ["users", "users.rewrite-%d" % os.getpid(), "users.rewrite-%d.saved" % ended.pid]
+    for name in kept:
+        Path(name).touch()
+    with running("--aclfile", "users") as (_, client):
+        for pid in ended.pid, client.info("server")["process_id"]:
+            Path("users.rewrite-%s" % pid).touch()
+        same("the reply", client.ask("ACL", "SAVE"), b"OK")
+    same("the files", sorted(os.listdir()), sorted(kept))
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--server", required=True)
