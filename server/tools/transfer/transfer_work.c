@@ -82,7 +82,10 @@ static bool open_server_source(struct bzx_work *work, struct bzt_endpoint *endpo
                                struct bzt_client *client) {
     const struct bzx_choice choice = {work->options.keyspace, work->options.pattern};
     struct bzx_failure refusal = {BZX_EXIT_OK, "an interrupted run is continued"};
-    if (!work->options.scans && work->state.position[0] == '\0')
+    const bool starts_again = strcmp(work->state.position, BZX_EXACT_SOURCE_POSITION) == 0;
+    if (starts_again)
+        work->state.entries = work->state.left_out = 0;
+    if (!work->options.scans && (starts_again || work->state.position[0] == '\0'))
         work->source = bzx_exact_source_open(&client, endpoint, choice, &refusal, &work->failure);
     if (work->source != NULL || work->failure.exit != BZX_EXIT_OK) {
         bzt_client_close(client);

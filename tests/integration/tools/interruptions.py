@@ -116,6 +116,19 @@ def temporary_files_of_killed_servers():
     same("the files", sorted(os.listdir()), sorted(kept))
 
 
+@case
+def import_of_one_point_in_time():
+    """A repeated run must not fall back to a scan, which leaves out the indexes and the other groups of a cluster."""
+    with running() as (source, source_client), running() as (target, client):
+        source_client.ask("HSET", "key", "number", 1)
+        source_client.ask("FT.CREATE", "index", "SCHEMA", "number", "NUMERIC")
+        command = "blitzdb-cli", "import", "--from", "unix://" + source, "-s", target
+        for _ in range(REPEATS):
+            expect(is_killed("fsync", 2, *command) and os.listdir() == ["blitzdb-import.state"], "no run has begun")
+        run(0, *command)
+        same("the target", (client.ask("FT._LIST"), client.ask("DBSIZE")), ([b"index"], 1))
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--server", required=True)

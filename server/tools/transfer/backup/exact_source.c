@@ -126,13 +126,9 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     return BZX_STEP_ENTRY;
 }
 
-/**
- * The server's read view cannot be reopened, so this position makes a resumed run scan the server from the
- * beginning.
- */
 static void position(const struct bzx_source *source, char text_out[BZX_POSITION_SIZE]) {
     (void)source;
-    (void)snprintf(text_out, BZX_POSITION_SIZE, "run none keyspace 0 cursor 0");
+    (void)snprintf(text_out, BZX_POSITION_SIZE, BZX_EXACT_SOURCE_POSITION);
 }
 
 static void close_streams(struct exact_source *self) {

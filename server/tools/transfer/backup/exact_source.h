@@ -14,6 +14,12 @@
 #include "entry_source.h"
 
 /**
+ * The only position of this source. The server's read view cannot be reopened, so a resumed run starts from
+ * the beginning. A scan understands this position too.
+ */
+#define BZX_EXACT_SOURCE_POSITION "run none keyspace 0 cursor 0"
+
+/**
  * Creates the source from a connection to the endpoint, which must outlive the source.
  * @param[in,out] client is taken over and set to NULL, unless the server is not identified as BlitzDB
  * @param[out] refusal_out is filled if the result is NULL without a failure. The server then cannot send such
