@@ -147,7 +147,7 @@ bool bzx_copy(struct bzx_copy *copy, struct bzx_failure *failure) {
     bzx_library_versions_clear(&copy->libraries);
     if (copy->state != NULL)
         copy->state->has_ended = true;
-    if (copy->state != NULL && (is_done || (!save_after_failure(copy) && !is_continued)))
+    if (copy->state != NULL && !is_done && !save_after_failure(copy) && !is_continued)
         bzx_resume_state_remove(copy->state);
     return is_done;
 }

@@ -32,7 +32,8 @@ struct bzx_copy {
 
 /**
  * Goes on from the state's position, if it has one, and moves entries until the source ends, something fails
- * or the user wants an end. Whenever it ends early it settles what it can and saves the state.
+ * or the user wants an end. Whenever it ends early it settles what it can and saves the state. After a
+ * success, the caller removes the state.
  */
 bool bzx_copy(struct bzx_copy *copy, struct bzx_failure *failure);
 

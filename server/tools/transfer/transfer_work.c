@@ -317,6 +317,8 @@ bool bzx_work_move(struct bzx_work *work, const char *verb) {
     if (work->deployment != NULL)
         bzx_target_report_evictions(work->deployment, &work->baseline, "repeat the run with --replace",
                                     &work->tally);
+    /* This comes last, because without the state the same command refuses a target that has keys. */
+    bzx_resume_state_remove(&work->state);
     return true;
 }
 

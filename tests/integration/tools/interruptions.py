@@ -129,6 +129,25 @@ def import_of_one_point_in_time():
         same("the target", (client.ask("FT._LIST"), client.ask("DBSIZE")), ([b"index"], 1))
 
 
+def write_lines(count):
+    Path("lines").write_text("".join('{"key":"%d","value":""}\n' % number for number in range(count)))
+    return "blitzdb-cli", "import", "--jsonl", "lines"
+
+
+@case
+def every_request_of_an_import():
+    with running() as (target, client):
+        command = *write_lines(3), "-s", target
+        for number in itertools.count(1):
+            client.ask("FLUSHALL")
+            if not is_killed("send", number, *command):
+                break
+            if all(is_killed("send", number, *command) for _ in range(REPEATS - 1)):
+                run(0, *command)
+            same("the target", (client.ask("DBSIZE"), client.info("all")["import_partial"]), (3, "0"))
+            same("the files", os.listdir(), ["lines"])
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--server", required=True)
