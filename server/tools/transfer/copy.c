@@ -10,6 +10,16 @@ static uint64_t done_in_all(const struct bzx_copy *copy) {
            bzx_tally_skipped(tally);
 }
 
+/*
+ * Counts the keys that the target had before this run and must not lose: those of earlier runs, and those
+ * that were skipped because they exist. Each run repeats some keys. If those added up without a limit, a
+ * later run would conclude that keys were lost.
+ */
+static uint64_t count_earlier_keys(const struct bzx_copy *copy) {
+    const uint64_t count = copy->put_before + copy->tally->existing;
+    return count < copy->sink->initial_keys ? count : copy->sink->initial_keys;
+}
+
 /* Settles what was put and writes down where to go on. */
 static bool save(struct bzx_copy *copy, struct bzx_failure *failure) {
     if (copy->state == NULL || copy->state->path == NULL || copy->source->position == NULL)
@@ -21,7 +31,7 @@ static bool save(struct bzx_copy *copy, struct bzx_failure *failure) {
         copy->source->position(copy->source, copy->state->position);
     copy->state->entries = done_in_all(copy);
     copy->state->left_out = bzx_tally_skipped(copy->tally);
-    copy->state->put = copy->put_before + copy->tally->entries;
+    copy->state->put = count_earlier_keys(copy) + copy->tally->entries;
     return bzx_resume_state_save(copy->state, failure);
 }
 
@@ -29,9 +39,7 @@ static bool begin(struct bzx_copy *copy, struct bzx_failure *failure) {
     copy->progress->total = copy->source->total;
     if (copy->state == NULL)
         return true;
-    /* Each run repeats some keys. If those added up, a later run would conclude that keys were lost. */
-    copy->put_before =
-        copy->state->put < copy->sink->initial_keys ? copy->state->put : copy->sink->initial_keys;
+    copy->put_before = copy->state->put;
     copy->state->has_ended = false;
     copy->progress->begun_with = copy->state->entries - copy->state->left_out;
     if (copy->state->left_out > 0)

@@ -148,6 +148,19 @@ def every_request_of_an_import():
             same("the files", os.listdir(), ["lines"])
 
 
+@case
+def skipped_keys_are_missed():
+    """A run skips the keys that a killed run has written. The next run must still notice that those keys are gone."""
+    with running() as (server, client):
+        for target, empty in (("-s", server), lambda: client.ask("FLUSHALL")), (("--dir", "out"), lambda: shutil.rmtree("out")):
+            command = *write_lines(9), *target, "--skip-existing"
+            run(0, *command, "--no-state")
+            expect(is_killed("rename", 7, *command, "--state-every", "0"), "the run has ended")
+            empty()
+            expect("holds none of the keys" in run(1, *command), "the loss is not reported")
+            os.remove("blitzdb-import.state")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--server", required=True)
