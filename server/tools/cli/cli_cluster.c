@@ -14,7 +14,7 @@
 #include "progress_line.h"
 
 enum { SILENCE_MAX_MS = 60000, POLLS_MAX = 200, POLLS_PER_STORAGE_CHECK = 20, NUMBER_SIZE = 24 };
-enum { NODE_ID_DIGITS = 40 };
+enum { NODE_ID_DIGITS = 40, DETAIL_SIZE = 64 };
 
 struct task {
     struct bzt_group_client group_client;
@@ -336,8 +336,13 @@ static bool find_slot_range(struct task *task, struct slot_range *slot_range) {
                          task->address);
 }
 
-/** Waits until the connected group has no migration in progress, even if its leader changes. */
-static bool watch_move(struct task *task, struct bzt_error *reason_out) {
+/**
+ * Waits until the connected group has no migration in progress, even if its leader changes. It also returns
+ * true once the migration has shown no progress for `stall_max_ms`.
+ */
+static bool watch_move(struct task *task, uint64_t stall_max_ms, struct bzt_error *reason_out) {
+    char previous[DETAIL_SIZE] = "";
+    uint64_t stall_ms = 0;
     progress_line_begin(&task->progress, "moving", false);
     while (poll_leader(task)) {
         struct bzt_reply *info =
@@ -346,14 +351,18 @@ static bool watch_move(struct task *task, struct bzt_error *reason_out) {
             return false;
         if (info == NULL)
             continue;
-        char state[16], detail[64];
+        char state[16], detail[DETAIL_SIZE];
         bzt_info_text(info->text, "cluster_move_state", state, sizeof state);
         bzt_info_text(info->text, "cluster_move_error", reason_out->text, sizeof reason_out->text);
         snprintf(detail, sizeof detail, "%s, %" PRIu64 " keys", state,
                  bzt_info_number(info->text, "cluster_move_keys"));
         bzt_reply_destroy(info);
-        if (strcmp(state, "none") == 0)
+        stall_ms = strcmp(detail, previous) == 0 ? stall_ms + BZT_GROUP_PAUSE_MS : 0;
+        memcpy(previous, detail, sizeof previous);
+        if (strcmp(state, "none") == 0 || stall_ms > stall_max_ms) {
+            progress_line_clear(&task->progress);
             return true;
+        }
         progress_line_show(&task->progress, -1, detail);
     }
     return false;
@@ -362,12 +371,16 @@ static bool watch_move(struct task *task, struct bzt_error *reason_out) {
 static bool move_slot_range(struct task *task, struct slot_range *slot_range) {
     char first[NUMBER_SIZE], last[NUMBER_SIZE];
     struct bzt_error reason = {""};
+    /* The migration of an interrupted run continues in the servers, and may be moving these slots. */
+    if (!watch_move(task, SILENCE_MAX_MS, &reason) || !find_slot_range(task, slot_range))
+        return false;
+    if (slot_range->is_at_target)
+        return true;
     snprintf(first, sizeof first, "%" PRIu64, task->first);
     snprintf(last, sizeof last, "%" PRIu64, slot_range->last);
     if (!send_request(task, (const char *[]){"CLUSTER", "MOVE", first, last, task->given, NULL}) ||
-        !watch_move(task, &reason) || !read_slot_range(task, slot_range))
+        !watch_move(task, UINT64_MAX, &reason) || !read_slot_range(task, slot_range))
         return false;
-    progress_line_clear(&task->progress);
     return slot_range->is_at_target ||
            bzt_error_set(&task->group_client.error, "slots %s-%s stay where they were: %s", first, last,
                          reason.text[0] != '\0' ? reason.text : "the migration was aborted; try again");

@@ -2,6 +2,7 @@
 """blitzdb-cli, blitzdb-check and /metrics with a group: group_tools.py --server PROGRAM [CASE...]"""
 
 import argparse
+import concurrent.futures
 import os
 import shutil
 import socket
@@ -10,7 +11,7 @@ import threading
 from pathlib import Path
 
 from certificates import Certificates
-from group_process import Group, Member, ask_all
+from group_process import Group, Member, ask_all, until
 from monitoring import get, values
 from server_process import TIMEOUT_S, ServerProcess, free_port, stopped_at_end
 from wire import Client, encode, expect, receive
@@ -154,6 +155,23 @@ def case_slots(tools):
         expect(three.digest() == before, "the slots of two groups have moved")
 
 
+def case_repeated_move(tools):
+    """The tool waits for the migration that an interrupted run has begun, and then moves the remaining slots."""
+    with tools.group(size=1) as one, tools.group(size=1) as two:
+        source, target = one.leader(), two.leader()
+        fill(source)
+        before = one.digest()
+        tools.cluster(source, "move", 0, 0, target.address)
+        target.pause()
+        ask_all(source.client(), [("CLUSTER", "MOVE", 1, 9000, target.address), ("CONFIG", "RESETSTAT")])
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            run = pool.submit(tools.cluster, source, "move", 1, 16383, target.address, says="16383 belong")
+            until(lambda: run.done() or "cmdstat_cluster|info" in source.info("commandstats"), "the tool waits")
+            target.resume()
+            run.result()
+        expect(two.digest() == before, "all keys have moved")
+
+
 def case_directory(tools):
     with tools.group(size=1) as group:
         member = group.leader()
@@ -235,7 +253,7 @@ def case_tls(tools):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--server", required=True)
-    parser.add_argument("cases", nargs="*", default="usage ask directory group slots".split())
+    parser.add_argument("cases", nargs="*", default="usage ask directory group slots repeated_move".split())
     options = parser.parse_args()
     for case in options.cases:
         print(case, flush=True)
