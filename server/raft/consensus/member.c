@@ -127,6 +127,7 @@ struct bzs_member *bzs_member_open(const struct bzs_member_setup *setup, blitzdb
         env, setup->dir, segment_bytes < SEGMENT_BYTES_MAX ? segment_bytes : SEGMENT_BYTES_MAX,
         setup->history, error);
     if (member->log != NULL && start(member)) {
+        bzs_membership_await_founders(member);
         bzs_status_update(member);
         return member;
     }

@@ -150,11 +150,21 @@ bool bzs_membership_receive_as_empty(struct bzs_member *member, const struct bzs
  * every configuration is checked. Before the first write, all configurations are still in the log.
  */
 static bool has_had_voters(struct bzs_member *member, unsigned count) {
-    for (uint64_t index = bzs_raft_log_last_index(member->log); index > 0; index--)
+    const uint64_t first = bzs_raft_log_first_index(member->log);
+    for (uint64_t index = bzs_raft_log_last_index(member->log); index >= first; index--)
         if (bzs_member_entry(member, index).kind == BZS_ENTRY_CONFIGURATION &&
             bzs_raft_voters_at(member, index) >= count)
             return true;
     return false;
+}
+
+void bzs_membership_await_founders(struct bzs_member *member) {
+    const struct bzs_member_setup *setup = &member->setup;
+    /* The first configuration lists only the founder. If the snapshot has it, the log has all later ones. */
+    if (member->snapshot.metadata.configuration_index == 1 &&
+        bzs_member_configuration(member)->servers[0].id == bzs_member_id(member) &&
+        contact_at(setup, setup->address) < setup->contact_count && !has_had_voters(member, 2))
+        member->missing_founders = (1U << setup->contact_count) - 1;
 }
 
 bool bzs_membership_is_bootstrapped(struct bzs_member *member) {

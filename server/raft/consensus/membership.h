@@ -31,6 +31,12 @@ void bzs_membership_promote(struct bzs_member *member);
  */
 bool bzs_membership_is_bootstrapped(struct bzs_member *member);
 
+/**
+ * Restores `missing_founders` after a restart, if this member has brought data into a group that has never
+ * had another voter. Otherwise the group would look complete while its data is on one disk.
+ */
+void bzs_membership_await_founders(struct bzs_member *member);
+
 /** Returns the member that has this client address, or NULL. */
 const struct raft_server *bzs_membership_find(const struct bzs_member *member, const char *address);
 /** Returns true if this member is the leader and may start a configuration change now. */

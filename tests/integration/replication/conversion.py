@@ -118,6 +118,30 @@ def the_data_wins_among_old_founders(options):
     found_with_data(options, 1, False, options.old)
 
 
+def founders_stay_missing_after_restarts(options):
+    """A lone founder writes the same files as a founder that is killed before the others have joined."""
+    with unstarted(Group(options.server, election_ms=ELECTION_MS)) as group:
+        converted, *others = group.members
+        shutil.copytree(RELEASED / "server", converted.data)
+        arguments = converted.arguments
+        converted.arguments = ["--group", converted.address, "--group-election-timeout", LONE_ELECTION_MS]
+        converted.start()
+        group.leader()
+        converted.arguments = arguments
+        for _ in range(3):
+            converted.kill()
+            converted.start()
+            expect(group.leader().info()["group_missing_founders"] == "2", "the group looks complete")
+        for member in others:
+            member.start()
+        removed = others[0]
+        group.settle()
+        removed.end()
+        ask_all(group.leader().client(), [("CLUSTER", "MEMBER", "REMOVE", removed.address)])
+        converted.restart()
+        expect(converted.info()["group_missing_founders"] == "0", "a removed founder counts as missing")
+
+
 def every_released_format_is_converted(options):
     for folder in sorted(GOLDEN.glob("v*/*")):
         with unstarted(Group(options.server, "--databases", 1024, size=1, election_ms=LONE_ELECTION_MS)) as group:
@@ -237,7 +261,8 @@ def a_partial_import_marks_all_members(options):
 
 CASES = [every_released_format_is_converted, a_partial_import_marks_all_members, the_data_wins_from_the_lowest_address,
          the_data_wins_from_the_highest_address, a_lone_founder_serves_at_once_and_stays_a_member,
-         a_damaged_snapshot_replaces_nothing, two_founders_with_data_found_nothing, data_never_enters_a_group_that_exists]
+         a_damaged_snapshot_replaces_nothing, two_founders_with_data_found_nothing, data_never_enters_a_group_that_exists,
+         founders_stay_missing_after_restarts]
 
 
 def main():
