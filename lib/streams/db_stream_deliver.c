@@ -256,39 +256,44 @@ static blitzdb_status run_claim(struct bzd_stream_update *update) {
     return run_for_consumer(update, claim);
 }
 
-/** Fills in `call` and `operation` from the arguments. Returns false if the arguments are invalid. */
-static bool prepare(struct bzd_stream_call *call, struct bzd_stream_operation *operation,
-                    const blitzdb_stream_reader *reader, const blitzdb_stream_delivery *delivery) {
+/** Claims entries or, without `is_claim`, delivers them. The other parameters are those of
+ * blitzdb_stream_claim(). */
+static blitzdb_status deliver_or_claim(blitzdb *db, const void *key, size_t key_size,
+                                       const blitzdb_stream_reader *reader, size_t count,
+                                       const blitzdb_stream_id ids[], const blitzdb_stream_delivery *delivery,
+                                       blitzdb_stream_entry_fn see, void *user,
+                                       blitzdb_stream_outcome *outcome_out, bool is_claim) {
     enum {
         OF_DELIVERY = BLITZDB_STREAM_NO_ACK | BLITZDB_STREAM_AGAIN,
         OF_CLAIM = BLITZDB_STREAM_FORCE | BLITZDB_STREAM_UNCOUNTED | BLITZDB_STREAM_GIVEN_TIME |
                    BLITZDB_STREAM_GIVEN_DELIVERIES | BLITZDB_STREAM_IDS_ONLY,
     };
-    if (reader == NULL || !bzd_stream_take_struct(delivery, &operation->delivery, sizeof operation->delivery))
-        return false;
-    operation->needs_group = true;
-    operation->flags = operation->delivery.flags;
-    call->operation = operation;
-    call->group = bzd_slice_of(reader->group, reader->group_size);
-    call->consumer = bzd_slice_of(reader->consumer, reader->consumer_size);
-    return (operation->flags & ~(unsigned)(operation->run == run_claim ? OF_CLAIM : OF_DELIVERY)) == 0;
+    struct bzd_buffer shown = {0};
+    struct bzd_stream_operation operation = {
+        .run = is_claim ? run_claim : run_deliver, .needs_group = true, .delivery = {0}};
+    if (reader == NULL || !bzd_stream_take_struct(delivery, &operation.delivery, sizeof operation.delivery) ||
+        (operation.delivery.flags & ~(unsigned)(is_claim ? OF_CLAIM : OF_DELIVERY)) != 0)
+        return BLITZDB_INVALID;
+    operation.flags = operation.delivery.flags;
+    const struct bzd_stream_call call = {.operation = &operation,
+                                         .group = {reader->group, reader->group_size},
+                                         .consumer = {reader->consumer, reader->consumer_size},
+                                         .count = count,
+                                         .ids = ids,
+                                         .shown = see != NULL ? &shown : NULL};
+    const blitzdb_status status = bzd_stream_update_submit(&call, db, key, key_size, outcome_out);
+    /* A claim returns the removed entries after all others. */
+    if (status == BLITZDB_OK && (!is_claim || show(&shown, SHOW_PRESENT, see, user)))
+        (void)show(&shown, is_claim ? SHOW_REMOVED : SHOW_PRESENT | SHOW_REMOVED, see, user);
+    bzd_buffer_deinit(&shown);
+    return status;
 }
 
 blitzdb_status blitzdb_stream_deliver(blitzdb *db, const void *key, size_t key_size,
                                       const blitzdb_stream_reader *reader,
                                       const blitzdb_stream_delivery *delivery, blitzdb_stream_entry_fn see,
                                       void *user, blitzdb_stream_outcome *outcome_out) {
-    struct bzd_buffer shown = {0};
-    struct bzd_stream_operation operation = {.run = run_deliver, .delivery = {0}};
-    struct bzd_stream_call call = {.shown = see != NULL ? &shown : NULL};
-    if (!prepare(&call, &operation, reader, delivery))
-        return BLITZDB_INVALID;
-    blitzdb_status status = bzd_stream_update_submit(&call, db, key, key_size, outcome_out);
-    if (status == BLITZDB_OK)
-        (void)show(&shown, SHOW_PRESENT | SHOW_REMOVED, see, user);
-    if (shown.data != NULL)
-        bzd_buffer_deinit(&shown);
-    return status;
+    return deliver_or_claim(db, key, key_size, reader, 0, NULL, delivery, see, user, outcome_out, false);
 }
 
 blitzdb_status blitzdb_stream_claim(blitzdb *db, const void *key, size_t key_size,
@@ -296,15 +301,5 @@ blitzdb_status blitzdb_stream_claim(blitzdb *db, const void *key, size_t key_siz
                                     const blitzdb_stream_id ids[], const blitzdb_stream_delivery *delivery,
                                     blitzdb_stream_entry_fn see, void *user,
                                     blitzdb_stream_outcome *outcome_out) {
-    struct bzd_buffer shown = {0};
-    struct bzd_stream_operation operation = {.run = run_claim, .delivery = {0}};
-    struct bzd_stream_call call = {.count = count, .ids = ids, .shown = see != NULL ? &shown : NULL};
-    if (!prepare(&call, &operation, reader, delivery))
-        return BLITZDB_INVALID;
-    blitzdb_status status = bzd_stream_update_submit(&call, db, key, key_size, outcome_out);
-    if (status == BLITZDB_OK && show(&shown, SHOW_PRESENT, see, user))
-        (void)show(&shown, SHOW_REMOVED, see, user);
-    if (shown.data != NULL)
-        bzd_buffer_deinit(&shown);
-    return status;
+    return deliver_or_claim(db, key, key_size, reader, count, ids, delivery, see, user, outcome_out, true);
 }
