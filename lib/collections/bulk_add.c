@@ -1,5 +1,7 @@
 #include "collections/bulk_add.h"
 
+#include "collections/db_collection_write.h"
+
 /* The waiting elements take at most about this much memory. A larger element is not copied. */
 enum { WAITING_BYTES_MAX = 1 << 20 };
 
@@ -11,8 +13,14 @@ void bzd_bulk_add_begin(struct bzd_bulk_add *bulk, blitzdb *value, uint32_t type
 static blitzdb_status add_now(const struct bzd_bulk_add *bulk, const blitzdb_element elements[],
                               size_t count) {
     blitzdb_outcome outcome;
-    blitzdb_status status =
-        blitzdb_collection_add(bulk->value, NULL, 0, bulk->type, count, elements, 0, &outcome);
+    const struct bzd_request request = {.run = bzd_run_add,
+                                        .type = bulk->type,
+                                        .grows = true,
+                                        .has_values = true,
+                                        .count = count,
+                                        .elements = elements,
+                                        .results.outcome = &outcome};
+    const blitzdb_status status = bzd_request_submit(&request, bulk->value, NULL, 0);
     return status == BLITZDB_OK && outcome.added != count ? BLITZDB_CONDITION_FAILED : status;
 }
 

@@ -17,7 +17,8 @@ struct bzd_bulk_add {
     struct bzd_buffer bytes;    /**< the name and the value of each element, in the same order */
 };
 
-/** Begins to add elements of a type through the handle of a value without a key. */
+/** Begins to add elements of a type through the handle of a value without a key. The elements of a stream are
+ * its rows. */
 void bzd_bulk_add_begin(struct bzd_bulk_add *bulk, blitzdb *value, uint32_t type);
 /**
  * Copies an element into the buffer, and adds the buffered elements to the value when the buffer is full.
@@ -27,7 +28,8 @@ void bzd_bulk_add_begin(struct bzd_bulk_add *bulk, blitzdb *value, uint32_t type
 blitzdb_status bzd_bulk_add_element(struct bzd_bulk_add *bulk, const blitzdb_element *element);
 /** Adds the waiting elements now. It returns the same statuses as bzd_bulk_add_element(). */
 blitzdb_status bzd_bulk_add_flush(struct bzd_bulk_add *bulk);
-/** Adds the waiting elements if `status` is OK, frees the buffers, and returns the first failure. */
+/** Adds the waiting elements if `status` is OK, frees the buffers, and returns the first failure. It accepts
+ * a zeroed structure. */
 blitzdb_status bzd_bulk_add_end(struct bzd_bulk_add *bulk, blitzdb_status status);
 
 #endif

@@ -32,7 +32,7 @@ struct bzd_rdb_packed {
     uint64_t size_before; /**< in a ziplist, the size of the item that was read last */
     uint64_t last_size;   /**< in a ziplist, the size of the final item according to the header */
     unsigned width;       /**< in an intset, the bytes of each item */
-    int64_t number;       /**< in an intset, the item that was read last */
+    int64_t number;       /**< in an intset or a listpack, the integer that was read last */
 };
 
 /** Reads the header of a packed string. The bytes are borrowed. */
@@ -43,5 +43,8 @@ bool bzd_rdb_packed_has_more(struct bzd_rdb_packed *packed);
 
 /** Returns the next item. An integer is returned as its digits. */
 struct bzd_slice bzd_rdb_packed_take(struct bzd_rdb_packed *packed, struct bzd_rdb_scratch *scratch);
+
+/** Returns the next item of a listpack, which must be an integer or its digits, modulo 2^64. */
+uint64_t bzd_rdb_packed_take_integer(struct bzd_rdb_packed *listpack);
 
 #endif

@@ -2,8 +2,9 @@
 
 #include <stdlib.h>
 
+#include "collections/bulk_add.h"
 #include "dump/packed.h"
-#include "streams/stream_update.h"
+#include "streams/db_stream_add.h"
 
 /** A pending entry has this consumer number until its owner has been read. */
 #define NO_OWNER_YET UINT64_MAX
@@ -15,17 +16,18 @@ struct rdb_reader {
     blitzdb_stream_info info;
     struct bzd_slice group;
     struct bzd_rdb_scratch group_scratch, scratch;
-    blitzdb_element *fields;        /* the fields of one entry */
-    struct bzd_rdb_scratch *digits; /* two for each field, in the same allocation */
-    uint64_t fields_max;
-    struct bzd_buffer pending; /* the ::bzd_stream_pending entries of the group */
-    uint64_t consumer;         /* A group numbers its consumers from 1, and 0 means none. */
+    struct bzd_bulk_add entries; /* the rows of the entries that have yet to be added to the stream */
+    struct bzd_buffer list, row; /* the field list of one entry, and the value of its row (streams/rows.h) */
+    struct bzd_buffer pending;   /* the ::bzd_stream_pending entries of the group */
+    uint64_t consumer;           /* A group numbers its consumers from 1, and 0 means none. */
 };
 
 struct rdb_node {
     blitzdb_stream_id id;
     struct bzd_rdb_packed items, names; /* `names` points to the first name */
     uint64_t name_count;
+    /* The size of the part before the values in the reader's `row`, or 0 if that part is not for `names`. */
+    size_t prefix_size;
 };
 
 static bool is_building(const struct rdb_reader *reader) {
@@ -63,67 +65,94 @@ static int64_t take_time(struct bzd_rdb_cursor *from, int64_t least) {
     return time_ms;
 }
 
-static uint64_t take_integer(struct bzd_rdb_packed *items) {
-    struct bzd_rdb_scratch scratch;
-    int64_t number = 0;
-    bzd_rdb_require(&items->cursor, bzd_parse_integer(bzd_rdb_packed_take(items, &scratch), &number));
-    return (uint64_t)number;
-}
-
 /** Checks that `count` more items can fit into the remaining bytes. Each item has at least two bytes. */
 static bool has_items(struct bzd_rdb_packed *items, uint64_t count) {
     return bzd_rdb_require(&items->cursor,
                            count > 0 && count <= (uint64_t)(items->cursor.end - items->cursor.at) / 2);
 }
 
-static bool make_room(struct rdb_reader *reader, uint64_t count) {
-    const size_t field_size = sizeof *reader->fields + 2 * sizeof *reader->digits;
-    if (count <= reader->fields_max)
-        return true;
-    bzd_free(reader->from->env, reader->fields);
-    reader->fields =
-        count <= SIZE_MAX / field_size ? bzd_alloc(reader->from->env, (size_t)count * field_size) : NULL;
-    if (reader->fields == NULL) {
-        note(reader, BLITZDB_NO_MEMORY);
-        return false;
+/** Appends bytes to a buffer. They are preceded by `*number` as a varint, unless `number` is NULL. */
+static void append(struct rdb_reader *reader, struct bzd_buffer *buffer, const size_t *number,
+                   struct bzd_slice bytes) {
+    if (bzd_buffer_reserve(buffer, BZD_VARINT_MAX + bytes.size) != BLITZDB_OK) {
+        bzd_rdb_fail(reader->from, BLITZDB_NO_MEMORY);
+        return;
     }
-    reader->digits = (void *)(reader->fields + count);
-    reader->fields_max = count;
-    return true;
+    if (number != NULL)
+        buffer->size = (size_t)(bzd_put_varint(buffer->data + buffer->size, *number) - buffer->data);
+    memcpy(buffer->data + buffer->size, bytes.data, bytes.size);
+    buffer->size += bytes.size;
 }
 
-/** Reads the fields of an entry, and returns their number. */
-static size_t take_fields(struct rdb_reader *reader, struct rdb_node *node, bool has_names) {
-    struct bzd_rdb_packed names = node->names;
-    uint64_t count = has_names ? take_integer(&node->items) : node->name_count;
-    if (!has_items(&node->items, count) || !make_room(reader, count))
-        return 0;
-    for (size_t i = 0; i < count; i++) {
-        struct bzd_slice name =
-            bzd_rdb_packed_take(has_names ? &node->items : &names, &reader->digits[2 * i]);
-        struct bzd_slice value = bzd_rdb_packed_take(&node->items, &reader->digits[2 * i + 1]);
-        reader->fields[i] = (blitzdb_element){name.data, name.size, value.data, value.size, 0, 0};
+/** Begins an entry's row with its field list. Consecutive entries with the node's names reuse that part. */
+static void begin_row(struct rdb_reader *reader, struct rdb_node *node, size_t count, bool has_names) {
+    reader->row.size = has_names ? 0 : node->prefix_size;
+    if (reader->row.size > 0)
+        return;
+    struct bzd_rdb_packed names = *(has_names ? &node->items : &node->names);
+    reader->list.size = 0;
+    append(reader, &reader->list, &count, bzd_slice_of("", 0));
+    for (; count > 0; count--) {
+        const struct bzd_slice name = bzd_rdb_packed_take(&names, &reader->scratch);
+        append(reader, &reader->list, &name.size, name);
+        if (has_names && count > 1)
+            (void)bzd_rdb_packed_take(&names, &reader->scratch);
     }
-    return (size_t)count;
+    if (!bzd_rdb_is_good(reader->from))
+        return;
+    const struct bzd_slice list = {reader->list.data, reader->list.size};
+    int32_t number = 0;
+    note(reader, bzd_stream_share_list(reader->stream, list, &number));
+    append(reader, &reader->row, NULL, bzd_slice_of(&(uint8_t){(uint8_t)number}, 1));
+    if (number == 0)
+        append(reader, &reader->row, &list.size, list);
+    node->prefix_size = has_names ? 0 : reader->row.size;
+}
+
+/** Reads the fields of an entry, and encodes them into the reader's `row` if the entry is to be added. */
+static void take_fields(struct rdb_reader *reader, struct rdb_node *node, uint64_t flags) {
+    const bool has_names = (flags & BZD_RDB_ENTRY_SAME_NAMES) == 0;
+    const bool is_added = (flags & BZD_RDB_ENTRY_REMOVED) == 0 && is_building(reader);
+    uint64_t count = has_names ? bzd_rdb_packed_take_integer(&node->items) : node->name_count;
+    if (!has_items(&node->items, count))
+        return;
+    if (is_added)
+        begin_row(reader, node, (size_t)count, has_names);
+    for (; count > 0; count--) {
+        if (has_names)
+            (void)bzd_rdb_packed_take(&node->items, &reader->scratch);
+        const struct bzd_slice value = bzd_rdb_packed_take(&node->items, &reader->scratch);
+        if (is_added)
+            append(reader, &reader->row, count > 1 ? &value.size : NULL, value);
+    }
+}
+
+static void add_row(struct rdb_reader *reader, blitzdb_stream_id id) {
+    const struct bzd_row_name name = bzd_name_of_entry(id);
+    const blitzdb_element row = {name.bytes, name.size, reader->row.data, reader->row.size, 0, 0};
+    if (bzd_rdb_require(reader->from, bzd_id_is_less(reader->info.last_id, id) &&
+                                          row.size + row.value_size <= BLITZDB_SIZE_MAX))
+        note(reader, bzd_bulk_add_element(&reader->entries, &row));
+    reader->info.last_id = id;
 }
 
 /** Reads an entry, and returns false if it is marked as removed. */
 static bool take_entry(struct rdb_reader *reader, struct rdb_node *node) {
-    blitzdb_stream_options options = {.struct_size = sizeof options, .flags = BLITZDB_STREAM_GIVEN_ID};
+    blitzdb_stream_id id = node->id;
     uint64_t first = node->items.taken;
-    uint64_t flags = take_integer(&node->items);
-    options.id.ms = node->id.ms + take_integer(&node->items);
-    options.id.sequence = node->id.sequence + take_integer(&node->items);
-    size_t count = take_fields(reader, node, (flags & BZD_RDB_ENTRY_SAME_NAMES) == 0);
+    uint64_t flags = bzd_rdb_packed_take_integer(&node->items);
+    id.ms += bzd_rdb_packed_take_integer(&node->items);
+    id.sequence += bzd_rdb_packed_take_integer(&node->items);
+    take_fields(reader, node, flags);
     uint64_t items = node->items.taken - first;
-    bzd_rdb_require(reader->from,
-                    take_integer(&node->items) == items && bzd_rdb_is_good(&node->items.cursor));
+    bzd_rdb_require(reader->from, bzd_rdb_packed_take_integer(&node->items) == items &&
+                                      bzd_rdb_is_good(&node->items.cursor));
     if ((flags & BZD_RDB_ENTRY_REMOVED) != 0)
         return false;
     if (reader->info.length++ == 0)
-        reader->info.first_id = options.id;
+        reader->info.first_id = id;
     if (is_building(reader))
-        note(reader, blitzdb_stream_add(reader->stream, NULL, 0, count, reader->fields, &options, NULL));
+        add_row(reader, id);
     return true;
 }
 
@@ -133,13 +162,13 @@ static uint64_t take_node(struct rdb_reader *reader) {
     struct rdb_node node = {.id = take_raw_id(&key)};
     bzd_rdb_require(from, bzd_rdb_is_good(&key) && key.at == key.end);
     bzd_rdb_packed_begin(&node.items, BZD_RDB_LISTPACK, bzd_rdb_take_string(from, &reader->scratch));
-    uint64_t count = take_integer(&node.items), kept = 0;
-    uint64_t all = count + take_integer(&node.items);
-    node.name_count = take_integer(&node.items);
+    uint64_t count = bzd_rdb_packed_take_integer(&node.items), kept = 0;
+    uint64_t all = count + bzd_rdb_packed_take_integer(&node.items);
+    node.name_count = bzd_rdb_packed_take_integer(&node.items);
     node.names = node.items;
     for (uint64_t left = node.name_count; left > 0 && has_items(&node.items, left); left--)
         (void)bzd_rdb_packed_take(&node.items, &reader->scratch);
-    bzd_rdb_require(from, take_integer(&node.items) == 0);
+    bzd_rdb_require(from, bzd_rdb_packed_take_integer(&node.items) == 0);
     for (; bzd_rdb_is_good(from) && bzd_rdb_packed_has_more(&node.items); all--)
         kept += take_entry(reader, &node);
     bzd_rdb_require(from, bzd_rdb_is_good(&node.items.cursor) && all == 0 && kept == count);
@@ -261,7 +290,10 @@ static uint64_t pass_producer(struct rdb_reader *reader) {
 
 static void take_entries_and_ids(struct rdb_reader *reader) {
     blitzdb_stream_info *info = &reader->info;
+    if (reader->stream != NULL)
+        bzd_bulk_add_begin(&reader->entries, reader->stream, BLITZDB_TYPE_STREAM);
     info->added = take_each(reader, take_node);
+    note(reader, bzd_bulk_add_end(&reader->entries, reader->from->status));
     bzd_rdb_require(reader->from, bzd_rdb_take_length(reader->from) == info->length);
     info->last_id = take_id(reader->from);
     if (reader->encoding >= BZD_RDB_STREAM_2) {
@@ -272,28 +304,33 @@ static void take_entries_and_ids(struct rdb_reader *reader) {
 }
 
 static void set_ids(struct rdb_reader *reader, uint64_t added) {
-    blitzdb_stream_info info = reader->info;
-    info.added = added;
+    reader->info.added = added;
     if (is_building(reader))
-        note(reader, blitzdb_stream_set_ids(reader->stream, NULL, 0, &info, 0));
+        note(reader, blitzdb_stream_set_ids(reader->stream, NULL, 0, &reader->info, 0));
 }
 
 void bzd_rdb_stream_read(struct bzd_rdb_cursor *from, unsigned encoding, blitzdb *stream) {
-    struct rdb_reader reader = {
-        .from = from, .encoding = encoding, .stream = stream, .pending.env = from->env};
+    struct rdb_reader reader = {.from = from,
+                                .encoding = encoding,
+                                .stream = stream,
+                                .list.env = from->env,
+                                .row.env = from->env,
+                                .pending.env = from->env};
     take_entries_and_ids(&reader);
     /* Creating a group caps its count of read entries at `added`. The stored count can be larger if XSETID
      * has lowered `added`, so `added` is set to its maximum until the groups exist. */
+    const uint64_t added = reader.info.added;
     set_ids(&reader, INT64_MAX);
     (void)take_each(&reader, take_group);
-    set_ids(&reader, reader.info.added);
+    set_ids(&reader, added);
     if (encoding >= BZD_RDB_STREAM_4) {
         (void)take_id(from); /* two limits, stored like an id */
         (void)take_each(&reader, pass_producer);
         (void)take_id(from); /* two counters, stored like an id */
     }
     bzd_buffer_deinit(&reader.pending);
-    bzd_free(from->env, reader.fields);
+    bzd_buffer_deinit(&reader.list);
+    bzd_buffer_deinit(&reader.row);
     bzd_free(from->env, reader.scratch.unpacked);
     bzd_free(from->env, reader.group_scratch.unpacked);
 }

@@ -1,4 +1,6 @@
 /** The calls of stream.h that append an entry, or set the id that comes next. */
+#include "streams/db_stream_add.h"
+
 #include "streams/db_stream_remove.h"
 
 /**
@@ -24,28 +26,44 @@ static blitzdb_status choose_id(struct bzd_stream_update *update, blitzdb_stream
     return bzd_id_is_less(last, *id_out) ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
 }
 
-/**
- * Returns the number of the shared list with the entry's field names, and adds the list if it is new. Returns
- * 0 if the list is not shared.
- */
-static uint8_t share_list(struct bzd_stream_update *update) {
-    const struct bzd_slice list = update->call.list;
+/** The result of a search for a field list. */
+struct list_number {
+    uint8_t number; /**< 0 if the list is not shared */
+    bool is_new;    /**< The row of the list has yet to be added. */
+};
+
+static struct list_number find_list(const struct bzd_value *stream, struct bzd_slice list) {
     struct bzd_place place;
     uint8_t number = 1;
-    if (list.size > LIST_SIZE_MAX || update->status != BLITZDB_OK)
-        return 0;
-    for (bzd_place_at_rank(&place, update->now->trees, 0); bzd_place_step(&place, false); number++) {
+    if (list.size > LIST_SIZE_MAX)
+        return (struct list_number){0};
+    for (bzd_place_at_rank(&place, stream->trees, 0); bzd_place_step(&place, false); number++) {
         const blitzdb_element row = bzd_row_at(&place);
         if (*(const uint8_t *)row.data != BZD_ROW_FIELDS)
             break;
         if (bzd_slice_equal(list, bzd_row_value(&row)))
-            return number;
+            return (struct list_number){number, false};
         if (number == LISTS_MAX)
-            return 0;
+            return (struct list_number){0};
     }
-    bzd_stream_update_put(update, (struct bzd_row_name){.size = 2, .bytes = {BZD_ROW_FIELDS, number}}, &list,
-                          1);
-    return number;
+    return (struct list_number){number, true};
+}
+
+/**
+ * Returns the number of the shared list with the entry's field names, and adds the list if it is new. Returns
+ * 0 if the list is not shared. A new stream first gets its head row, which the lists follow.
+ */
+static uint8_t share_list(struct bzd_stream_update *update) {
+    if (update->before.trees->root == 0)
+        bzd_stream_update_put_head(update, &(struct bzd_stream_head){0});
+    if (update->status != BLITZDB_OK)
+        return 0;
+    const struct list_number found = find_list(update->now, update->call.list);
+    if (found.is_new)
+        bzd_stream_update_put(update,
+                              (struct bzd_row_name){.size = 2, .bytes = {BZD_ROW_FIELDS, found.number}},
+                              &update->call.list, 1);
+    return found.number;
 }
 
 static void put_entry(struct bzd_stream_update *update, blitzdb_stream_id id, uint8_t list) {
@@ -65,8 +83,6 @@ static blitzdb_status run_add(struct bzd_stream_update *update) {
     blitzdb_status status = choose_id(update, head.last_id, &update->outcome.id);
     if (status != BLITZDB_OK)
         return status;
-    if (update->before.trees->root == 0)
-        bzd_stream_update_put_head(update, &head);
     head.last_id = update->outcome.id;
     const uint8_t list = share_list(update);
     const struct bzd_ranks excess = bzd_stream_excess(update, &head.last_id);
@@ -130,6 +146,24 @@ blitzdb_status blitzdb_stream_add(blitzdb *db, const void *key, size_t key_size,
     if (bytes != room)
         bzd_free(&db->core->env, bytes);
     return status;
+}
+
+static blitzdb_status run_share_list(struct bzd_stream_update *update) {
+    *update->call.results = share_list(update);
+    return BLITZDB_OK;
+}
+
+blitzdb_status bzd_stream_share_list(blitzdb *stream, struct bzd_slice list, int32_t *number_out) {
+    const struct bzd_value *value = &stream->scope->value->value;
+    if (value->trees->root != 0) {
+        const struct list_number found = find_list(value, list);
+        *number_out = found.number;
+        if (!found.is_new)
+            return BLITZDB_OK;
+    }
+    const struct bzd_stream_operation operation = {.run = run_share_list, .grows = true};
+    const struct bzd_stream_call call = {.operation = &operation, .list = list, .results = number_out};
+    return bzd_stream_update_submit(&call, stream, NULL, 0, NULL);
 }
 
 static blitzdb_status run_set_ids(struct bzd_stream_update *update) {
