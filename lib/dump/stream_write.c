@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "streams/rows.h"
+
 /* A node is closed at Redis's default limits. The AT_ offsets are relative to the start of the node's
  * listpack. */
 enum { LISTPACK_ENTRIES = 100, LISTPACK_BYTES = 4096, AT_ITEMS = 4, AT_ENTRIES = 6 };
@@ -16,7 +18,8 @@ struct rdb_writer {
     bool has_ambiguous_size; /* Redis 8.8 and older versions disagree on how to encode some item's size. */
     struct {
         blitzdb_stream_id id;
-        size_t at, names_at, name_count, items, bytes;
+        struct bzd_slice names; /* the encoded field names of its first entry, borrowed from the stream */
+        size_t at, items, bytes;
         unsigned entries; /* 0 if no node is open */
     } node;
     blitzdb_stream_reader group;
@@ -74,15 +77,15 @@ static void end_item(struct rdb_writer *writer, size_t begin) {
 }
 
 static void put_integer(struct rdb_writer *writer, uint64_t number) {
-    size_t begin = writer->to->size;
-    unsigned size = number < 0x80                       ? 1
-                    : number + 0x8000 <= UINT16_MAX     ? 2
-                    : number + 0x80000000 <= UINT32_MAX ? 4
-                                                        : 8;
-    if (size > 1)
-        bzd_rdb_put_number(writer->to, size == 2 ? 0xF1 : size == 4 ? 0xF3 : 0xF4, 1);
+    writer->node.items++;
+    if (number < 0x80) { /* The item has one byte, and the backlen 1 follows it. */
+        bzd_rdb_put_number(writer->to, number | 1 << 8, 2);
+        return;
+    }
+    const unsigned size = number + 0x8000 <= UINT16_MAX ? 2 : number + 0x80000000 <= UINT32_MAX ? 4 : 8;
+    bzd_rdb_put_number(writer->to, size == 2 ? 0xF1 : size == 4 ? 0xF3 : 0xF4, 1);
     bzd_rdb_put_number(writer->to, number, size);
-    end_item(writer, begin);
+    bzd_rdb_put_number(writer->to, 1 + size, 1);
 }
 
 static void put_item(struct rdb_writer *writer, const void *data, size_t size) {
@@ -108,12 +111,11 @@ static void begin_node(struct rdb_writer *writer, blitzdb_stream_entry first) {
     put_raw_id(writer->to, first.id);
     writer->node.id = first.id;
     writer->node.at = reserve_length(writer->to);
-    writer->node.name_count = first.field_count;
+    writer->node.names = bzd_stream_entry_names(&first);
     bzd_rdb_put_number(writer->to, 0, AT_ENTRIES);
     put_integer(writer, LISTPACK_ENTRIES);
     put_integer(writer, 0);
     put_integer(writer, first.field_count);
-    writer->node.names_at = writer->to->size;
     for (blitzdb_element field; blitzdb_stream_next_field(&first, &field);)
         put_item(writer, field.data, field.size);
     put_integer(writer, 0);
@@ -141,16 +143,21 @@ static bool is_ambiguous_size(size_t size) {
     return next == (size_t)1 << 14 || next == (size_t)1 << 21 || next == (size_t)1 << 28;
 }
 
-/**
- * Adds an entry to the current node, and returns true if the node is then full. The rule does not depend on
- * the encoded bytes, so that the nodes can be counted without writing them.
- */
-static bool fill_node(struct rdb_writer *writer, blitzdb_stream_entry entry) {
+/** Gets the next field of an entry, and adds its size to the current node. Returns false if there is none. */
+static bool take_field(struct rdb_writer *writer, blitzdb_stream_entry *entry, blitzdb_element *field_out) {
     enum { ITEM_OVERHEAD = 2 };
-    for (blitzdb_element field; blitzdb_stream_next_field(&entry, &field);) {
-        writer->node.bytes += field.size + field.value_size + ITEM_OVERHEAD;
-        writer->has_ambiguous_size |= is_ambiguous_size(field.size) || is_ambiguous_size(field.value_size);
-    }
+    if (entry->field_count == 0)
+        return false;
+    (void)blitzdb_stream_next_field(entry, field_out);
+    writer->node.bytes += field_out->size + field_out->value_size + ITEM_OVERHEAD;
+    return true;
+}
+
+/**
+ * Counts an entry whose fields have been taken, and returns true if the node is then full. The rule does not
+ * depend on the encoded bytes, so that the nodes can be counted without writing them.
+ */
+static bool fill_node(struct rdb_writer *writer) {
     return ++writer->node.entries == LISTPACK_ENTRIES || writer->node.bytes >= LISTPACK_BYTES;
 }
 
@@ -161,46 +168,31 @@ static void forget_node(struct rdb_writer *writer) {
 static int count_entry(void *user, blitzdb_stream_entry *entry) {
     struct rdb_writer *writer = user;
     writer->nodes += writer->node.entries == 0;
-    if (fill_node(writer, *entry))
+    for (blitzdb_element field; take_field(writer, entry, &field);)
+        writer->has_ambiguous_size |= is_ambiguous_size(field.size) || is_ambiguous_size(field.value_size);
+    if (fill_node(writer))
         forget_node(writer);
     return 0;
-}
-
-static bool has_names_of_node(const struct rdb_writer *writer, blitzdb_stream_entry entry) {
-    const char *data = writer->to->data;
-    if (data == NULL || entry.field_count != writer->node.name_count)
-        return false;
-    struct bzd_rdb_packed names = {
-        .cursor = {data + writer->node.names_at, data + writer->to->size, BLITZDB_OK, NULL},
-        .form = BZD_RDB_LISTPACK};
-    for (blitzdb_element field; blitzdb_stream_next_field(&entry, &field);) {
-        struct bzd_rdb_scratch scratch;
-        struct bzd_slice name = bzd_rdb_packed_take(&names, &scratch);
-        if (name.size != field.size || (name.size > 0 && memcmp(name.data, field.data, name.size) != 0))
-            return false;
-    }
-    return true;
 }
 
 static int put_entry(void *user, blitzdb_stream_entry *entry) {
     struct rdb_writer *writer = user;
     if (writer->node.entries == 0)
         begin_node(writer, *entry);
-    const bool is_full = fill_node(writer, *entry);
-    bool is_same = has_names_of_node(writer, *entry);
+    bool is_same = bzd_slice_equal(writer->node.names, bzd_stream_entry_names(entry));
     size_t first = writer->node.items;
     put_integer(writer, is_same ? BZD_RDB_ENTRY_SAME_NAMES : 0);
     put_integer(writer, entry->id.ms - writer->node.id.ms);
     put_integer(writer, entry->id.sequence - writer->node.id.sequence);
     if (!is_same)
         put_integer(writer, entry->field_count);
-    for (blitzdb_element field; blitzdb_stream_next_field(entry, &field);) {
+    for (blitzdb_element field; take_field(writer, entry, &field);) {
         if (!is_same)
             put_item(writer, field.data, field.size);
         put_item(writer, field.value, field.value_size);
     }
     put_integer(writer, writer->node.items - first);
-    if (is_full) {
+    if (fill_node(writer)) {
         end_node(writer);
         forget_node(writer);
     }

@@ -179,4 +179,10 @@ void bzd_entry_of_row(const struct bzd_value *stream, const blitzdb_element *row
 /** Passes an entry to `see`, and returns its result. */
 int bzd_stream_entry_show(const struct bzd_stream_entry *entry, blitzdb_stream_entry_fn see, void *user);
 
+/** Returns the encoded names of the fields that are left in an entry from bzd_stream_entry_show(). */
+static inline struct bzd_slice bzd_stream_entry_names(const blitzdb_stream_entry *entry) {
+    const uint8_t *begin = entry->opaque[0], *end = entry->opaque[1];
+    return bzd_slice_of(begin, (size_t)(end - begin));
+}
+
 #endif
