@@ -85,11 +85,11 @@ size_t bzx_aof_find_keys(struct bzx_aof_command command,
 bool bzx_aof_moves_or_copies(unsigned keyspace, struct bzx_aof_command command, struct bzx_aof_key *to_out) {
     if (command.argc < 3 || !bzx_aof_is(command, "RENAME RENAMENX COPY MOVE"))
         return false;
-    size_t option = bzx_aof_find_option(command, 3, "DB");
     *to_out = (struct bzx_aof_key){keyspace, command.argv[2]};
     if (bzx_aof_is(command, "MOVE"))
         *to_out = (struct bzx_aof_key){bzx_aof_number_at(command, 2), command.argv[1]};
-    else if (option > 0)
+    /* If COPY has several DB options, Redis uses the last one. */
+    for (size_t option = 2; (option = bzx_aof_find_option(command, option + 1, "DB")) > 0;)
         to_out->keyspace = bzx_aof_number_at(command, option + 1);
     return true;
 }

@@ -21,6 +21,8 @@ LOGS = (
     ("RENAME bad new|SADD bad 1", "good bad", "new"),
     ("RENAMENX bad new|RENAME new good", "", "good"),
     ("COPY bad new|COPY bad good DB 1 REPLACE|COPY good copy", "good copy", "bad new 1:good"),
+    ("COPY bad new DB 2 DB 1|SELECT 1|SADD new 3", "good", "bad 1:new"),
+    ("COPY good bad DB 0 REPLACE DB 1|SADD bad 3", "good 1:bad", "bad"),
     ("MOVE bad 1|SELECT 1|SADD bad 3|SADD good 1", "good 1:good", "1:bad"),
     ("SWAPDB 0 1|SADD bad 1", "bad 1:good", "1:bad"),
     ("SUNIONSTORE new good bad|ZUNIONSTORE newer 2 good new|SORT newer STORE newest", "good", "bad new newer newest"),
