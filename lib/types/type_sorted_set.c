@@ -306,6 +306,17 @@ static void merge_sort(const blitzdb_element **order, size_t count, const blitzd
         order[to++] = right < count && precedes(order[right], spare[left]) ? order[right++] : spare[left++];
 }
 
+/** Predicts whether the set will have a name index after a load. The members must be sorted. */
+static bool expects_index(const struct bzd_load *load) {
+    if (load->trees[NAME_INDEX].root != 0 || load->taken > UNINDEXED_MAX)
+        return true;
+    size_t bytes = 0;
+    for (size_t i = 0; i < load->taken; i++)
+        bytes += load->order[i]->size;
+    return load->taken > UNINDEXED_BLOBS_MAX && bytes > load->taken * BZD_BLOB_MARK &&
+           bzd_name_index_choose_kind(load->order[0]->size, false, true) == BZD_NAME_ADDRESS;
+}
+
 /** Sorts the members unless they came in order, and sets the mark of each to its ::bzd_name_kind. */
 static void sort_members(struct bzd_load *load) {
     const blitzdb_element **order = load->order;
@@ -314,7 +325,7 @@ static void sort_members(struct bzd_load *load) {
         sorted++;
     if (sorted < load->taken)
         merge_sort(order, load->taken, load->spare);
-    const bool gets_index = load->trees[NAME_INDEX].root != 0 || load->taken > UNINDEXED_MAX;
+    const bool gets_index = expects_index(load);
     for (size_t i = 0; i < load->taken; i++)
         load->marks[bzd_load_index(load, order[i])] = bzd_name_index_choose_kind(
             order[i]->size, gets_index && i > 0 && order[i - 1]->score == order[i]->score, true);

@@ -200,6 +200,21 @@ Test(name_index, is_built_early_only_for_long_names) {
     }
 }
 
+/* The longer names cause an early index. The shorter ones would fit into a page if they had no ties. */
+Test(name_index, does_not_copy_tied_names_of_a_small_load) {
+    enum { COUNT = 40 };
+    for (unsigned i = 0; i < NAMES; i++) {
+        model[i] = make_name(texts[i], 0, i, i % 2 == 0 ? 400 : 200);
+        model[i].score = i < COUNT ? i > 0 : ABSENT;
+    }
+
+    OK(blitzdb_collection_add(db, T("k"), SORTED, COUNT, model, 0, NULL));
+
+    expect_model();
+    cr_assert_neq(value_of("k").trees[1].root, 0);
+    cr_assert_lt(bzd_tree_bytes(&db->core->store.heap, value_of("k").trees[1].root), COUNT * 35);
+}
+
 /** Returns a number that changes when names of the set move in memory. */
 static uintptr_t sum_of_addresses(void) {
     const struct bzd_value value = value_of("k");
