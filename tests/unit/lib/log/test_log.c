@@ -333,3 +333,26 @@ Test(log, promised_room_is_not_copied) {
     cr_assert_eq(bzd_log_write_out(&tested, position), BLITZDB_OK);
     cr_assert_eq(records_on_disk(), 1);
 }
+
+/* If a mostly unused buffer cannot grow, it keeps its records and the room that was promised before. */
+Test(log, sparse_buffer_survives_lack_of_memory) {
+    enum { PROMISE_BYTES = 100000 };
+    const struct mem_env_fault no_memory = {.call = MEM_CALL_ANY_MEMORY, .nth = 1, .for_good = true};
+    append(10);
+    cr_assert_eq(bzd_log_promise(&tested, PROMISE_BYTES), BLITZDB_OK);
+    const size_t capacity = tested.collecting.capacity;
+    uint8_t *to;
+
+    mem_env_fail(disk, &no_memory);
+    cr_assert_eq(bzd_log_promise(&tested, capacity), BLITZDB_NO_MEMORY);
+    cr_assert_eq(bzd_log_append_begin(&tested, capacity, &to), BLITZDB_NO_MEMORY);
+
+    cr_assert_eq(tested.collecting.capacity, capacity);
+    cr_assert_eq(tested.promised, PROMISE_BYTES);
+    cr_assert_eq(append_promised(PROMISE_BYTES), BLITZDB_OK);
+    mem_env_disarm(disk);
+    cr_assert_eq(bzd_log_promise(&tested, capacity), BLITZDB_OK);
+    bzd_log_withdraw(&tested, capacity);
+    cr_assert_eq(bzd_log_write_out(&tested, load(&tested.position)), BLITZDB_OK);
+    cr_assert_eq(records_on_disk(), 2);
+}
