@@ -144,15 +144,6 @@ static bool leave_out_sort(struct bzx_applier *applier, struct bzx_aof_command c
     return bzx_left_out_spread(applier, 0, command);
 }
 
-/* Returns the database into which a command writes. If COPY has several DB options, the last one is used. */
-static unsigned written_keyspace(struct bzx_aof_command command) {
-    unsigned keyspace = 0;
-    for (size_t i = 3; bzx_aof_is(command, "COPY") && i < command.argc; i++)
-        if (bzs_slice_is(command.argv[i], "DB"))
-            keyspace = bzx_aof_number_at(command, i + 1);
-    return keyspace;
-}
-
 /* The source replicates SMOVE only if the first set had the member. */
 static bool move_member(struct bzx_applier *applier, const struct bzs_slice argv[]) {
     const struct bzs_slice remove[] = {{"SREM", 4}, argv[1], argv[3]},
@@ -171,11 +162,12 @@ bool bzx_cross_slot_apply(struct bzx_applier *applier, struct bzx_aof_command co
         return move_member(applier, command.argv);
     if (bzx_aof_reads_by_pattern(command))
         return leave_out_sort(applier, command);
-    if (written_keyspace(command) != 0)
+    struct bzx_aof_key target;
+    if (bzx_aof_moves_or_copies(0, command, &target) && target.keyspace != 0)
         return bzx_fail(applier->failure, BZX_EXIT_FAILED,
                         "the source has copied a key into database %u, but a cluster of several groups has "
                         "only database 0; import into a single group",
-                        written_keyspace(command));
+                        target.keyspace);
     if (applier->replay == NULL && (applier->replay = bzs_replay_create()) == NULL)
         return bzx_fail_memory(applier->failure);
     return bzx_cross_slot_run(applier, applier->replay, &(struct bzs_slice){"FLUSHDB", 7}, 1) &&
