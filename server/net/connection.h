@@ -52,6 +52,7 @@ struct bzs_connection {
     struct bzs_link held;      /**< The link in the loop's list `held`. */
     struct bzs_tunnel *tunnel; /**< This end of the tunnel of a forwarded client, or NULL. */
     bool commands_left;        /**< `input` may hold a complete command, which can run without new input. */
+    bool paused_at_once;       /**< When its pipeline last ran, it had to stop after one command. */
     /** The connection is on the first loop because the load was light (balance.h). */
     bool is_gathered;
     bool is_broken;   /**< See bzs_connection_note_reset(). */

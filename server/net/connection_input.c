@@ -123,13 +123,17 @@ static size_t run_commands(struct bzs_connection *connection, struct bzs_resp_ba
             connection->commands_left = true;
             break;
         }
-        size_t taken = run_batch(connection, batch, data + used, size - used, &commands);
+        /* In a pipeline of commands that all wait, a whole batch would be parsed again for each of them. */
+        const bool expects_pause = commands == 0 && connection->paused_at_once;
+        size_t taken = expects_pause ? 0 : run_batch(connection, batch, data + used, size - used, &commands);
         if (taken == 0)
             taken = run_single(connection, data + used, size - used, &commands);
         if (taken == 0)
             break;
         used += taken;
     }
+    if (commands > 0)
+        connection->paused_at_once = commands == 1 && connection->commands_left;
     bzs_counter_add(&connection->session.worker->counters.commands, commands);
     bzs_resp_shrink(&connection->parser);
     return used;
