@@ -115,14 +115,17 @@ def measure(group, name, *command):
 
 def sorted_set(group, options):
     fill(group, FILL_SORTED_SET, "source", options.elements)
-    measure(group, "ZUNIONSTORE", "ZUNIONSTORE", "result", 1, "source")
-    measure(group, "the same in a script", "EVAL", "return redis.call('ZUNIONSTORE', 'result', 1, 'source')", 0)
+    # The weight changes every member. Without it, the log would receive only a COPY record.
+    measure(group, "ZUNIONSTORE", "ZUNIONSTORE", "result", 1, "source", "WEIGHTS", 2)
+    measure(group, "the same in a script", "EVAL", "return redis.call('ZUNIONSTORE', 'result', 1, 'source', 'WEIGHTS', 2)", 0)
     measure(group, "ZREMRANGEBYSCORE", "ZREMRANGEBYSCORE", "source", 0, options.elements * 9 // 10)
 
 
 def plain_set(group, options):
     fill(group, FILL_SET, "source", options.elements)
-    measure(group, "SUNIONSTORE", "SUNIONSTORE", "result", "source")
+    # With this many new members, the whole result is logged.
+    run(group.leader(), encode("SADD", "more", *("more:%d" % i for i in range(20000))))
+    measure(group, "SUNIONSTORE", "SUNIONSTORE", "result", "source", "more")
 
 
 def flush(group, options):

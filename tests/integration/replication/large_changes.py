@@ -39,8 +39,9 @@ def large_writes(options):
     yield [("BITOP", "NOT", "large", "APPEND")], len(VALUE)
     yield [("HSET", "large", "a", half, "b", half)], 2
     yield [("MULTI",), ("RPUSH", "large", half), ("RPUSH", "large", half), ("EXEC",)], [1, 2]
-    yield [("ZUNIONSTORE", "large", 1, "members")], MEMBERS
-    yield [("MULTI",), ("ZUNIONSTORE", "large", 1, "members"), ("ZPOPMIN", "large"), ("ZREMRANGEBYRANK", "large", 0, -2),
+    union = "ZUNIONSTORE", "large", 1, "members", "WEIGHTS", 2  # Without a weight, only a COPY record would be logged.
+    yield [union], MEMBERS
+    yield [("MULTI",), union, ("ZPOPMIN", "large"), ("ZREMRANGEBYRANK", "large", 0, -2),
            ("EXEC",)], [MEMBERS, [b"0" * 60, b"0"], MEMBERS - 2]
     if options.scripts:
         yield [("EVAL", FILL_SCRIPT, 1, "large")], 60
@@ -117,7 +118,7 @@ def writers_of_the_same_key_lose_nothing(options, is_transaction=False):
     with Group(options.server) as group, concurrent.futures.ThreadPoolExecutor() as pool:
         leader = settle_format(group)
         add_members(leader, "members")
-        commands = [("ZUNIONSTORE", "copy", 1, "members"), ("ZREMRANGEBYSCORE", "members", 10, "+inf")]
+        commands = [("ZUNIONSTORE", "copy", 1, "members", "WEIGHTS", 2), ("ZREMRANGEBYSCORE", "members", 10, "+inf")]
         large = pool.submit(run_all, leader, commands, is_transaction)
         added = 0
         with contextlib.closing(leader.client()) as client:
@@ -126,7 +127,8 @@ def writers_of_the_same_key_lose_nothing(options, is_transaction=False):
         copied, removed = large.result()
         expect(MEMBERS <= copied <= MEMBERS + added and removed == MEMBERS - 10, "wrong replies: %s" % large.result())
         expect(leader.ask("ZCARD", "members") == 10 + added, "a write beside the removal was lost")
-        leader.ask("ZREMRANGEBYRANK", "copy", 0, -100)
+        leader.ask("ZREMRANGEBYRANK", "copy", 0, -200)
+        ask_all(leader.client(), [("ZADD", "few", 1, "one"), ("ZUNIONSTORE", "merged", 2, "copy", "few")])
         group.digest()
 
 
