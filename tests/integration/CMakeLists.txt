@@ -386,6 +386,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
                 blitzdb_add_script(integration 300 transfer_target ${run} tools/transfer_target.py ${server})
             endif()
             blitzdb_add_script(
+                integration 300 transfer_overlaps ${run} tools/transfer_overlaps.py ${server}
+                early_interrupt)
+            blitzdb_add_script(
                 integration 600 transfer_8 ${run} tools/transfer.py ${cli}
                 --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server unknown_type stream_payloads)
             set(builds --builds ${PROJECT_SOURCE_DIR}/build)

@@ -3,6 +3,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "bzt_interrupt.h"
+
 bool bzx_fail(struct bzx_failure *failure, enum bzx_exit exit, const char *format, ...) {
     if (failure->exit != BZX_EXIT_OK)
         return false;
@@ -24,4 +26,8 @@ bool bzx_fail_duplicate(struct bzx_failure *failure) {
 
 bool bzx_fail_stopped(struct bzx_failure *failure) {
     return bzx_fail(failure, BZX_EXIT_INTERRUPTED, "interrupted");
+}
+
+bool bzx_fail_request(struct bzx_failure *failure, const char *reason) {
+    return bzt_interrupted() ? bzx_fail_stopped(failure) : bzx_fail(failure, BZX_EXIT_FAILED, "%s", reason);
 }

@@ -40,4 +40,7 @@ bool bzx_fail_duplicate(struct bzx_failure *failure);
 /** The same for work that ends because the user wants it to. */
 bool bzx_fail_stopped(struct bzx_failure *failure);
 
+/** Records why a connection or a request has failed. After Ctrl-C, it records the interruption instead. */
+bool bzx_fail_request(struct bzx_failure *failure, const char *reason);
+
 #endif

@@ -16,8 +16,7 @@
 #include "target/routing_sink.h"
 
 static void fail_to_connect(struct bzx_work *work, const struct bzt_error *error) {
-    (void)(bzt_interrupted() ? bzx_fail_stopped(&work->failure)
-                             : bzx_fail(&work->failure, BZX_EXIT_FAILED, "%s", error->text));
+    (void)bzx_fail_request(&work->failure, error->text);
 }
 
 bool bzx_work_prepare(struct bzx_work *work, struct bzt_endpoint *endpoint, bool is_interruptible) {

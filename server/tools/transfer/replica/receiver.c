@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "bzt_interrupt.h"
 #include "replica/psync_parser.h"
 
 enum {
@@ -326,8 +325,7 @@ static bool start_thread(struct bzx_receiver *self, struct bzx_failure *failure)
     if (self->stop_fd < 0 || self->wake_fd < 0)
         return bzx_fail(failure, BZX_EXIT_FAILED, "cannot start a replication link: %s", strerror(errno));
     if (!connect_to_master(self))
-        return bzt_interrupted() ? bzx_fail_stopped(failure)
-                                 : bzx_fail(failure, BZX_EXIT_FAILED, "%s", self->error.text);
+        return bzx_fail_request(failure, self->error.text);
     sigfillset(&all);
     pthread_sigmask(SIG_SETMASK, &all, &before);
     int error = pthread_create(&self->thread, NULL, run, self);

@@ -170,7 +170,7 @@ static bool discover(struct bzx_topology *topology, struct bzt_endpoint *endpoin
                      struct bzx_failure *failure) {
     struct bzt_error error = {""};
     if (!bzt_endpoint_prepare(endpoint, &error))
-        return bzx_fail(failure, BZX_EXIT_FAILED, "%s", error.text);
+        return bzx_fail_request(failure, error.text);
     topology->timeout_ms = endpoint->read_timeout_ms > 0 ? endpoint->read_timeout_ms : DEFAULT_TIMEOUT_MS;
     topology->login = *endpoint;
     topology->login.protocol = 2;
@@ -179,8 +179,7 @@ static bool discover(struct bzx_topology *topology, struct bzt_endpoint *endpoin
         endpoint->read_timeout_ms > QUERY_TIMEOUT_MS ? endpoint->read_timeout_ms : QUERY_TIMEOUT_MS;
     struct bzt_client *client = log_in(topology, &error);
     if (client == NULL)
-        return bzt_interrupted() ? bzx_fail_stopped(failure)
-                                 : bzx_fail(failure, BZX_EXIT_FAILED, "%s", error.text);
+        return bzx_fail_request(failure, error.text);
     bool is_explored = explore(topology, client, master_name, failure);
     bzt_client_close(client);
     return is_explored && (topology->kind == BZX_TOPOLOGY_SINGLE || check_masters(topology, failure));

@@ -47,7 +47,7 @@ bool bzx_cluster_discover(struct bzx_topology *topology, struct bzt_client *clie
     struct bzt_error error = {""};
     struct bzx_cluster_nodes *nodes = ask_nodes(topology, client, &error);
     if (nodes == NULL)
-        return bzx_fail(failure, BZX_EXIT_FAILED, "%s", error.text);
+        return bzx_fail_request(failure, error.text);
     bool is_covered = assign_slots(topology, nodes, bzt_client_name(client), failure);
     topology->servers = nodes->servers;
     nodes->servers.addresses = NULL;

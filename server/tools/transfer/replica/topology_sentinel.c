@@ -47,7 +47,7 @@ bool bzx_sentinel_discover(struct bzx_topology *topology, struct bzt_client *cli
     struct bzt_error error = {""};
     struct bzt_reply *masters = bzx_servers_ask(client, "SENTINEL", "MASTERS", NULL, BZT_ARRAY, &error);
     if (masters == NULL)
-        return bzx_fail(failure, BZX_EXIT_FAILED, "%s", error.text);
+        return bzx_fail_request(failure, error.text);
     bool is_chosen = choose_master(topology, bzt_client_name(client), masters, master_name, failure);
     bzt_reply_destroy(masters);
     return is_chosen && (list_sentinels(topology, client) || bzx_fail_memory(failure));

@@ -113,8 +113,7 @@ static bool open_shard(struct topology_source *self, size_t shard, struct bzx_ch
     struct bzt_error error = {""};
     struct bzt_client *client = bzx_topology_connect(self->topology, shard, bzt_interrupt_fd(), &error);
     if (client == NULL)
-        return bzt_interrupted() ? bzx_fail_stopped(failure)
-                                 : bzx_fail(failure, BZX_EXIT_FAILED, "%s", error.text);
+        return bzx_fail_request(failure, error.text);
     bzt_client_set_timeout(client, bzx_topology_timeout_ms(self->topology));
     self->shards[shard] =
         bzx_server_source(client, choice.keyspace, choice.pattern, self->source.tally, failure);

@@ -7,7 +7,6 @@
 
 #include <blitzdb/keyspace.h>
 
-#include "bzt_interrupt.h"
 #include "bzt_nodes.h"
 
 struct bzx_deployment {
@@ -27,8 +26,7 @@ struct listing {
 };
 
 static bool fail_group_client(const struct bzt_group_client *group_client, struct bzx_failure *failure) {
-    return bzt_interrupted() ? bzx_fail_stopped(failure)
-                             : bzx_fail(failure, BZX_EXIT_FAILED, "%s", group_client->error.text);
+    return bzx_fail_request(failure, group_client->error.text);
 }
 
 /* Points the shared endpoint at the member that was reached last, or at the first member of a new group. */

@@ -42,7 +42,6 @@ struct bzt_client *bzx_masters_connect(struct bzx_masters *masters, size_t numbe
         return bzx_deployment_connect(masters->deployment, (unsigned)number, failure);
     struct bzt_client *client = bzx_topology_connect(masters->topology, number, bzt_interrupt_fd(), &error);
     if (client == NULL)
-        (void)(bzt_interrupted() ? bzx_fail_stopped(failure)
-                                 : bzx_fail(failure, BZX_EXIT_FAILED, "%s", error.text));
+        (void)bzx_fail_request(failure, error.text);
     return client;
 }

@@ -1,0 +1,89 @@
+#!/usr/bin/python3
+"""Overlaps an import with a signal, another import or a change of its target.
+
+    transfer_overlaps.py --server build/dev/bin/blitzdb-server CASE...
+"""
+
+import argparse
+import concurrent.futures
+import contextlib
+import os
+import select
+import signal
+import socket
+import subprocess
+
+from group_process import until
+from server_process import TIMEOUT_S
+from transfer_data import same
+from transfer_target import Scene
+from wire import connect
+
+
+def read_message(reader):
+    """Returns the bytes of one request or reply, or no bytes at the end of the connection."""
+    line = reader.readline()
+    if line.startswith((b"*", b"%")):
+        count = int(line[1:]) * (2 if line.startswith(b"%") else 1)
+        return line + b"".join(read_message(reader) for _ in range(count))
+    return line + reader.read(int(line[1:]) + 2) if line.startswith((b"$", b"=")) and int(line[1:]) >= 0 else line
+
+
+def run_through_proxy(scene, server, words, on_request):
+    """Runs the tool, whose requests to the socket `proxy` go to the server one at a time. Returns its exit status.
+
+    `on_request` is called first with the tool's process and the request, and may return a reply of its own.
+    """
+    def serve(near):
+        with near, near.makefile("rb") as requests, connect(server) as far, far.makefile("rb") as replies:
+            with contextlib.suppress(ConnectionError):
+                while request := read_message(requests):
+                    reply = on_request(tool, request)
+                    if reply is None:
+                        far.sendall(request)
+                    near.sendall(reply or read_message(replies))
+
+    def accept_until_exit():
+        if select.select([listener], [], [], 0)[0]:
+            connections.append(pool.submit(serve, listener.accept()[0]))
+        return tool.poll() is not None
+
+    connections = []
+    with contextlib.ExitStack() as stack:
+        listener = stack.enter_context(socket.create_server(str(scene.folder / "proxy"), family=socket.AF_UNIX))
+        pool = stack.enter_context(concurrent.futures.ThreadPoolExecutor())
+        tool = stack.enter_context(subprocess.Popen(scene.command(*words), cwd=scene.folder))
+        stack.callback(tool.kill)
+        until(accept_until_exit, "the tool exits", pause_max_s=0.005)
+    for connection in connections:
+        connection.result()
+    os.remove(scene.folder / "proxy")
+    return tool.returncode
+
+
+def case_early_interrupt(scene):
+    """Ctrl-C arrives while the tool asks a Redis Cluster or a Sentinel for its masters."""
+    def on_request(tool, request):
+        if b"NODES" in request or b"MASTERS" in request:
+            tool.send_signal(signal.SIGINT)
+            tool.wait(TIMEOUT_S)
+        return b"$%d\r\n%s\r\n" % (len(info), info) if b"INFO" in request else None
+
+    server, words = scene.blitzdb(), ("import", "--from", "unix://%s/proxy" % scene.folder, "--dir", "out")
+    for info in b"redis_mode:cluster\r\n", b"redis_mode:sentinel\r\n":
+        same("the status", run_through_proxy(scene, server, words, on_request), 130)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--server", required=True, type=os.path.abspath)
+    parser.add_argument("cases", nargs="+")
+    options = parser.parse_args()
+    for case in options.cases:
+        print(case, flush=True)
+        with Scene(options) as scene:
+            globals()["case_" + case](scene)
+
+
+if __name__ == "__main__":
+    main()
