@@ -1,9 +1,12 @@
 #include "resume_state.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -30,16 +33,57 @@ static size_t write_text(const struct bzx_resume_state *state, char text_out[TEX
     return (size_t)size;
 }
 
-bool bzx_resume_state_save(const struct bzx_resume_state *state, struct bzx_failure *failure) {
+static bool fail_in_use(struct bzx_resume_state *state, struct bzx_failure *failure) {
+    bzx_resume_state_forget(state);
+    return bzx_fail(failure, BZX_EXIT_FAILED,
+                    "%s: another run is using it; wait for that run, or name another file with --state",
+                    state->path);
+}
+
+void bzx_resume_state_unlock(struct bzx_resume_state *state) {
+    if (state->is_locked)
+        (void)close(state->lock_fd);
+    state->is_locked = false;
+}
+
+static void keep_lock(struct bzx_resume_state *state, int fd) {
+    bzx_resume_state_unlock(state);
+    state->lock_fd = fd;
+    state->is_locked = true;
+}
+
+/* Locks the file of an earlier run. If the file has been replaced or removed meanwhile, that run is not over.
+ */
+static bool lock_existing(struct bzx_resume_state *state, struct bzx_failure *failure) {
+    struct stat status;
+    /* NFS locks a file exclusively only if it is open for writing. */
+    const int fd = open(state->path, (access(state->path, W_OK) == 0 ? O_RDWR : O_RDONLY) | O_CLOEXEC);
+    if (fd < 0)
+        return bzx_fail(failure, BZX_EXIT_FAILED, "%s: cannot open: %s", state->path, strerror(errno));
+    if (flock(fd, LOCK_EX | LOCK_NB) != 0 || fstat(fd, &status) != 0 || status.st_nlink == 0) {
+        (void)close(fd);
+        return fail_in_use(state, failure);
+    }
+    keep_lock(state, fd);
+    return true;
+}
+
+bool bzx_resume_state_save(struct bzx_resume_state *state, struct bzx_failure *failure) {
     if (state->path == NULL)
         return true;
     char text[TEXT_SIZE + CHECK_SIZE];
     size_t size = write_text(state, text);
     (void)snprintf(text + size, sizeof text - size, "crc32c %08" PRIx32 "\n", checksum_of(text, size));
     struct bzx_file_out out;
+    /* Another run may have created the file since the load. The lock of `out` makes this check safe. */
     bool is_saved = bzx_file_out_open(&out, state->path, failure) &&
+                    (state->is_locked || access(state->path, F_OK) != 0 || fail_in_use(state, failure)) &&
                     bzx_file_out_write(&out, text, strlen(text), failure) &&
                     bzx_file_out_finish(&out, failure);
+    if (is_saved) {
+        keep_lock(state, out.fd); /* The new file was locked before it got its name. */
+        out.fd = -1;
+    }
     bzx_file_out_close(&out);
     return is_saved;
 }
@@ -139,7 +183,7 @@ bool bzx_resume_state_load(struct bzx_resume_state *state, struct bzx_failure *f
     if (is_there && !S_ISREG(status.st_mode))
         return bzx_fail(failure, BZX_EXIT_USAGE, "%s is not a regular file; --no-state keeps no state",
                         state->path);
-    if (!can_save(state, failure))
+    if ((is_there && !lock_existing(state, failure)) || !can_save(state, failure))
         return false;
     if (!is_there)
         return true;
@@ -152,6 +196,8 @@ bool bzx_resume_state_load(struct bzx_resume_state *state, struct bzx_failure *f
                      parse(state, (char *)text.data, got, failure);
     bzx_file_in_close(&in);
     bzx_byte_buffer_deinit(&text);
+    if (!is_loaded)
+        bzx_resume_state_unlock(state);
     return is_loaded;
 }
 

@@ -20,6 +20,8 @@
  * put a second time. It is removed when the work is done. "ended no" is what a killed run leaves behind: it
  * may have put more than it says. "to-run" is the run of the server that is the target: one that was started
  * again may have lost what was put.
+ *
+ * A run keeps the file locked, so that a second run cannot mistake it for the file of an interrupted run.
  */
 #ifndef BLITZDB_TRANSFER_RESUME_STATE_H
 #define BLITZDB_TRANSFER_RESUME_STATE_H
@@ -42,6 +44,8 @@ struct bzx_resume_state {
     uint64_t left_out;                /**< of these, what could not be moved */
     uint64_t put;   /**< of these, what is in the target; keys that the last run repeated count twice */
     bool has_ended; /**< nothing was put after this was written */
+    bool is_locked; /**< This run has loaded or saved the file, and `lock_fd` holds its lock. */
+    int lock_fd;
 };
 
 /**
@@ -51,12 +55,15 @@ struct bzx_resume_state {
  */
 bool bzx_resume_state_load(struct bzx_resume_state *state, struct bzx_failure *failure);
 
-bool bzx_resume_state_save(const struct bzx_resume_state *state, struct bzx_failure *failure);
+bool bzx_resume_state_save(struct bzx_resume_state *state, struct bzx_failure *failure);
 
 /** Forgets what an earlier run has done; the file stays as it is. */
 void bzx_resume_state_forget(struct bzx_resume_state *state);
 
 /** There is nothing to go on from: the work is done, or nothing of it. */
 void bzx_resume_state_remove(struct bzx_resume_state *state);
+
+/** Lets other runs use the file. */
+void bzx_resume_state_unlock(struct bzx_resume_state *state);
 
 #endif

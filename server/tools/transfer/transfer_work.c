@@ -355,6 +355,7 @@ int bzx_work_close(struct bzx_work *work) {
     bzx_source_close(work->source);
     bzx_sink_close(work->sink);
     bzx_deployment_close(work->deployment);
+    bzx_resume_state_unlock(&work->state);
     bzx_options_deinit(&work->options);
     return (int)work->failure.exit;
 }

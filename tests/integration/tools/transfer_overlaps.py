@@ -16,7 +16,7 @@ import subprocess
 from group_process import until
 from server_process import TIMEOUT_S
 from transfer_data import same
-from transfer_target import Scene
+from transfer_target import Scene, ask, lines
 from wire import connect
 
 
@@ -72,6 +72,25 @@ def case_early_interrupt(scene):
     server, words = scene.blitzdb(), ("import", "--from", "unix://%s/proxy" % scene.folder, "--dir", "out")
     for info in b"redis_mode:cluster\r\n", b"redis_mode:sentinel\r\n":
         same("the status", run_through_proxy(scene, server, words, on_request), 130)
+
+
+def case_same_state_file(scene):
+    """A second run must not resume the first one, because it would then overwrite keys without --replace."""
+    def on_request(_, request):
+        if b"key1" in request and not held_requests:
+            held_requests.append(request)
+            scene.run(*words, status=1, says="another run is using it")
+
+    def create_state(_, request):
+        state.write_text("of another run")
+
+    server, state, held_requests = scene.blitzdb(), scene.folder / "blitzdb-import.state", []
+    words = "import", "--jsonl", "lines", "-s", "proxy", "--state-every", 0, "--connect-timeout", TIMEOUT_S
+    (scene.folder / "lines").write_text(lines(range(3)))
+    same("the status", run_through_proxy(scene, server, words, on_request), 0)
+    same("the keys and files", (ask(server, ("DBSIZE",)), os.listdir(scene.folder)), ([3], ["lines"]))
+    same("the status of the slower run", run_through_proxy(scene, server, (*words, "--replace"), create_state), 1)
+    same("the state", state.read_text(), "of another run")
 
 
 def main():

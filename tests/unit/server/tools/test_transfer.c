@@ -439,9 +439,10 @@ Test(transfer, resume_state) {
     saved.path = loaded.path = path;
     cr_assert(bzx_resume_state_load(&loaded, &failure));
     cr_assert(loaded.entries == 0 && loaded.position[0] == '\0', "there is no file");
-
     cr_assert(bzx_resume_state_save(&saved, &failure), "%s", failure.text);
+    bzx_resume_state_unlock(&saved);
     cr_assert(bzx_resume_state_load(&loaded, &failure), "%s", failure.text);
+    bzx_resume_state_unlock(&loaded);
     cr_assert(loaded.entries == 42 && loaded.left_out == 3 && loaded.put == 39 && loaded.has_ended);
     cr_assert_str_eq(loaded.position, "lines 7");
     cr_assert_str_eq(loaded.to_run, "run");
@@ -453,7 +454,6 @@ Test(transfer, resume_state) {
     cr_assert_not(bzx_resume_state_load(&other, &failure));
     cr_assert_not_null(strstr(failure.text, "another choice of --replace and --skip-existing (replace)"));
     failure = (struct bzx_failure){BZX_EXIT_OK, ""};
-
     FILE *file = fopen(path, "rb");
     cr_assert_not_null(file);
     size_t size = fread(text, 1, sizeof text - 1, file);
