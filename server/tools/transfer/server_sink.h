@@ -3,7 +3,7 @@
  * @brief A sink that writes to a server of the Redis protocol. Each key gets its whole value atomically.
  *
  * A string is written with SET or MSET, and a small collection with RESTORE. A large collection is built in
- * pieces under its key with the suffix `.blitzdb-tmp` and then renamed, so no argument is too large and no
+ * pieces under a temporary key (target/temporary_key.h) and then renamed, so no argument is too large and no
  * command runs long.
  *
  * A few thousand commands or a few megabytes are in flight at a time. An entry is stored once its reply has

@@ -7,6 +7,8 @@
 import argparse
 import concurrent.futures
 import contextlib
+import itertools
+import json
 import os
 import select
 import signal
@@ -91,6 +93,48 @@ def case_same_state_file(scene):
     same("the keys and files", (ask(server, ("DBSIZE",)), os.listdir(scene.folder)), ([3], ["lines"]))
     same("the status of the slower run", run_through_proxy(scene, server, (*words, "--replace"), create_state), 1)
     same("the state", state.read_text(), "of another run")
+
+
+def case_same_large_key(scene):
+    """Before each request for a large list, another import writes that list, or the first import is killed."""
+    def import_directly(*_):
+        scene.run(*words, server.socket)
+
+    def kill(tool):
+        tool.kill()
+        tool.wait(TIMEOUT_S)
+
+    def on_request(tool, request):
+        if b"blitzdb-tmp" in request and next(requests) == number:
+            action(tool)
+
+    def take_claim(_, request):
+        if b"RPUSH" in request:
+            ask(server, ("SET", "list.blitzdb-tmp", "0" * 16))
+
+    def check():
+        keys, found = ask(server, ("KEYS", "*"), ("LRANGE", "list", 0, -1), ("FLUSHALL",))[:2]
+        same("the keys and elements", (keys, [int(value) for value in found]), ([b"list"], list(range(300))))
+
+    server = scene.blitzdb()
+    words = "import", "--jsonl", "lines", "--replace", "--no-state", "--connect-timeout", TIMEOUT_S, "-s"
+    (scene.folder / "lines").write_text(json.dumps({"key": "list", "list": [{"value": "%1000d" % i} for i in range(300)]}))
+    for action in import_directly, kill:
+        for number in itertools.count():
+            requests = itertools.count()
+            status = run_through_proxy(scene, server, (*words, "proxy"), on_request)
+            if action is kill:
+                import_directly()
+            else:
+                same("the status", status, 0)
+            check()
+            if next(requests) <= number:
+                break
+    same("the status while another run builds the key", run_through_proxy(scene, server, (*words, "proxy"), take_claim), 1)
+    same("the keys", ask(server, ("KEYS", "*")), [[b"list.blitzdb-tmp"]])
+    ask(server, ("ACL", "SETUSER", "default", "-get"))
+    import_directly()
+    check()
 
 
 def main():
