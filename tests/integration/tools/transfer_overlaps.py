@@ -137,6 +137,21 @@ def case_same_large_key(scene):
     check()
 
 
+def case_new_group(scene):
+    """A group joins during the import, receives an imported key, and is flushed."""
+    old, new = (group.leader() for group in scene.groups([1, 1]))
+    tool = scene.piped_import("-p", old.port, "--connect-timeout", TIMEOUT_S)
+    tool.stdin.write(lines(range(3000)))
+    tool.stdin.flush()
+    until(lambda: old.ask("EXISTS", "key0") == 1, "the key arrives")
+    slot = old.ask("CLUSTER", "KEYSLOT", "key0")
+    same("MEET", old.ask("CLUSTER", "MEET", new.host, new.port), b"OK")
+    scene.move(slot, slot, old, new)
+    same("the flush", new.ask("FLUSHALL"), b"OK")
+    said = tool.communicate("", TIMEOUT_S)[1]
+    same("the status and mark after " + said, (tool.returncode, new.info("all")["import_partial"]), (3, "1"))
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--server", required=True, type=os.path.abspath)

@@ -200,7 +200,8 @@ bool bzx_target_needs_exact_stats(struct bzx_deployment *deployment, const struc
 
 /*
  * Returns true if the leader has counted a flush or a swap since the baseline. The mark records flushes too,
- * and survives a restart or a failover, but an overlapping import resets it.
+ * and survives a restart or a failover, but an overlapping import resets it. A group that has joined during
+ * the run has neither a mark nor a baseline, so all its flushes count.
  */
 static bool has_counted_flush(struct bzt_client *client, const struct bzx_target_baseline *baseline,
                               unsigned group) {
@@ -210,15 +211,19 @@ static bool has_counted_flush(struct bzt_client *client, const struct bzx_target
     bzx_server_keyspaces_parse(&keyspaces, info);
     const bool has_grown = bzt_info_number(info, "blitzdb_flushes") > baseline->flushes[group];
     bzt_reply_destroy(reply);
-    return has_grown && strcmp(keyspaces.run_id, baseline->run_ids[group]) == 0;
+    const bool has_joined = baseline->run_ids[group][0] == '\0';
+    return has_grown && (has_joined || strcmp(keyspaces.run_id, baseline->run_ids[group]) == 0);
 }
 
 bool bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx_target_baseline *baseline,
                              bool is_partial) {
+    struct bzx_failure ignored = {BZX_EXIT_OK, ""};
     bool is_intact = true;
+    /* Keys may have migrated to a new group to which the run was never redirected. */
+    if (!is_partial && bzx_deployment_is_replicated(deployment))
+        (void)bzx_deployment_refresh(deployment, &ignored);
     for (unsigned group = 0; group < bzx_deployment_count(deployment) && !baseline->lacks_import_command;
          group++) {
-        struct bzx_failure ignored = {BZX_EXIT_OK, ""};
         struct bzt_client *client = bzx_deployment_connect(deployment, group, &ignored);
         bool was_flushed = !is_partial && client != NULL && has_counted_flush(client, baseline, group);
         const char *mark = is_partial || was_flushed ? "1" : "0";
