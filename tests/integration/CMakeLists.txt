@@ -107,7 +107,8 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
                     integration 300 transfer_groups ${run} tools/transfer_target.py ${server}
                     groups changes $<$<BOOL:${BLITZDB_HAS_TLS}>:tls>)
                 blitzdb_add_script(
-                    integration 300 transfer_new_group ${run} tools/transfer_overlaps.py ${server} new_group)
+                    integration 300 transfer_new_group ${run} tools/transfer_overlaps.py ${server}
+                    new_group first_meet)
                 blitzdb_add_script(
                     integration 600 import_follow ${run} tools/import_follow.py ${server}
                     --cli $<TARGET_FILE:blitzdb-cli> --builds ${PROJECT_SOURCE_DIR}/build)

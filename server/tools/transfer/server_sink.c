@@ -439,7 +439,7 @@ static void close_sink(struct bzx_sink *sink) {
     free(self);
 }
 
-struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mode, bool has_slots,
+struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mode, enum bzx_slots slots,
                                  struct bzx_tally *tally, struct bzx_failure *failure) {
     struct server_sink *self = calloc(1, sizeof *self);
     if (self == NULL) {
@@ -451,8 +451,8 @@ struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mo
     bzs_hash_key_init(&self->hash_key);
     self->pipeline.client = client;
     self->keeps_existing = mode == BZX_PUT_SKIP_EXISTING;
-    self->has_slots = has_slots;
+    self->has_slots = slots != BZX_SLOTS_NONE;
     self->pipeline.batch.permission =
-        has_slots || self->keeps_existing ? BZX_BATCH_REFUSED : BZX_BATCH_UNTRIED;
+        slots == BZX_SLOTS_ENFORCED || self->keeps_existing ? BZX_BATCH_REFUSED : BZX_BATCH_UNTRIED;
     return &self->sink;
 }

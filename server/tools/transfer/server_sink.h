@@ -16,12 +16,18 @@
 #include "entry_source.h"
 #include "put_mode.h"
 
+/** Says whether the server refuses commands whose keys are in different slots. */
+enum bzx_slots {
+    BZX_SLOTS_NONE,
+    BZX_SLOTS_POSSIBLE, /**< The server is in a Raft group, which may join a cluster during the run. */
+    BZX_SLOTS_ENFORCED,
+};
+
 /**
- * @param has_slots the server refuses commands whose keys are in different slots
  * @par Ownership
  * the sink closes the client, also if it cannot be created.
  */
-struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mode, bool has_slots,
+struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mode, enum bzx_slots slots,
                                  struct bzx_tally *tally, struct bzx_failure *failure);
 
 /** Returns how many of the latest puts, including one that failed, are not known to be complete. */

@@ -152,6 +152,20 @@ def case_new_group(scene):
     same("the status and mark after " + said, (tool.returncode, new.info("all")["import_partial"]), (3, "1"))
 
 
+def case_first_meet(scene):
+    """The group joins a cluster after the import has connected, and then refuses to rename a key across slots."""
+    old, new = (group.leader() for group in scene.groups([1, 1]))
+    tool = scene.piped_import("-p", old.port, "--skip-existing", "--connect-timeout", TIMEOUT_S)
+    tool.stdin.write(lines(range(3000)))
+    tool.stdin.flush()
+    until(lambda: old.ask("DBSIZE"), "keys arrive")
+    same("MEET", old.ask("CLUSTER", "MEET", new.host, new.port), b"OK")
+    keys = "list", "{tag}list", "open{", "{}{empty}", "close}", ""
+    rest = "".join(json.dumps({"key": key, "list": [{"value": "x" * 300000}]}) + "\n" for key in keys)
+    said = tool.communicate(rest, TIMEOUT_S)[1]
+    same("the status and keys after " + said, (tool.returncode, old.ask("DBSIZE")), (0, 3000 + len(keys)))
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--server", required=True, type=os.path.abspath)

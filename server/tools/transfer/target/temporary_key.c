@@ -14,7 +14,20 @@ static struct bzs_slice slice_of(const struct bzx_byte_buffer *buffer) {
     return (struct bzs_slice){(const char *)buffer->data, buffer->size};
 }
 
-/* Names the claim. Where slots matter, a hash tag in front puts it into the slot of the key. */
+/* Returns true if the first opening brace of a key begins no hash tag, so that a later tag would be ignored.
+ */
+static bool has_stray_brace(struct bzs_slice key) {
+    const char *left = key.size > 0 ? memchr(key.data, '{', key.size) : NULL;
+    if (left == NULL)
+        return false;
+    const char *right = memchr(left, '}', key.size - (size_t)(left - key.data));
+    return right == NULL || right == left + 1;
+}
+
+/*
+ * Names the claim. Where slots matter, a hash tag puts it into the slot of the key. The tag follows the key
+ * if possible, because the user may be restricted to keys with some prefix.
+ */
 static bool name_claim(struct bzx_temporary_key *self) {
     char tag[BZS_DECIMAL_SIZE + 2] = "";
     unsigned slot = blitzdb_slot_of(self->key.data, self->key.size), number = 0;
@@ -22,9 +35,11 @@ static bool name_claim(struct bzx_temporary_key *self) {
         do
             (void)snprintf(tag, sizeof tag, "{%u}", number++);
         while (blitzdb_slot_of(tag, strlen(tag)) != slot);
+    const bool is_in_front = has_stray_brace(self->key);
     self->claim.size = 0;
-    return (bzx_byte_buffer_append_text(&self->claim, tag) &&
+    return (bzx_byte_buffer_append_text(&self->claim, is_in_front ? tag : "") &&
             bzx_byte_buffer_append(&self->claim, self->key.data, self->key.size) &&
+            bzx_byte_buffer_append_text(&self->claim, is_in_front ? "" : tag) &&
             bzx_byte_buffer_append_text(&self->claim, suffix)) ||
            bzx_fail_memory(self->pipeline->failure);
 }

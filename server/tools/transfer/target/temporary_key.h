@@ -23,7 +23,7 @@ enum { BZX_TOKEN_SIZE = 16 };
 struct bzx_temporary_key {
     struct bzx_pipeline *pipeline;
     struct bzs_slice key; /**< the final name */
-    bool has_slots;       /**< The server refuses commands whose keys are in different slots. */
+    bool has_slots;       /**< The server may refuse commands whose keys are in different slots. */
     struct bzx_byte_buffer name, claim;
     char token[BZX_TOKEN_SIZE +
                1]; /**< It is empty if the user may not run GET, and there is no claim then. */
