@@ -1,6 +1,7 @@
 #include "recovery/recovery.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "base/error.h"
 #include "log/wal_format.h"
@@ -25,7 +26,9 @@ struct leftovers {
 static int look_at_leftover(void *caller, const char *name) {
     struct leftovers *leftovers = caller;
     uint64_t number;
-    if (bzd_name_number(name, BZD_SNAPSHOT_NAME_PREFIX, "", &number)) {
+    /* The tools that salvage or recover a database first write it into this subdirectory. */
+    const bool is_unfinished_copy = strcmp(name, ".partial-blitzdb") == 0;
+    if (is_unfinished_copy || bzd_name_number(name, BZD_SNAPSHOT_NAME_PREFIX, "", &number)) {
         leftovers->has_data = true;
     } else if (bzd_name_number(name, BZD_WAL_NAME_PREFIX, "", &number)) {
         uint64_t size;

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+/* The library refuses to create a database in a directory that contains this name. */
 static const char SUFFIX[] = ".partial-blitzdb";
 
 /* The functions that take this structure return 0 or an errno. */
