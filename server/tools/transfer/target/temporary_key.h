@@ -25,8 +25,8 @@ struct bzx_temporary_key {
     struct bzs_slice key; /**< the final name */
     bool has_slots;       /**< The server may refuse commands whose keys are in different slots. */
     struct bzx_byte_buffer name, claim;
-    char token[BZX_TOKEN_SIZE +
-               1]; /**< It is empty if the user may not run GET, and there is no claim then. */
+    /** It is empty if the user may not run GET, and there is no claim then. */
+    char token[BZX_TOKEN_SIZE + 1];
 };
 
 /** Deletes the temporary key of any other run, writes the claim, and sets `name`. */
