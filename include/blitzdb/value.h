@@ -232,8 +232,9 @@ typedef struct blitzdb_combine_options {
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in all sources for a union, in the smallest for an intersection, in the first for a difference.
- * If one source of a stored union or difference is much larger than the others and keeps its scores, only
- * the changed members are logged, up to 128 KiB. If that source is also the target, it is not read in full.
+ * If the target of a union or difference is also a source with weight 1 that is much larger than the others,
+ * the time is linear only in the others. The log then receives only the changed members, or the whole result
+ * if they exceed 256 KiB.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_combine(blitzdb *db, size_t count,

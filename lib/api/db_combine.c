@@ -10,6 +10,7 @@
 #include "base/struct_size.h"
 #include "collections/members.h"
 #include "collections/rank_range.h"
+#include "pages/intset.h"
 #include "types/type_sorted_set.h"
 #include "types/value_replay.h"
 
@@ -37,7 +38,7 @@ struct combining {
     struct bzd_members table;   /**< a hash table of the members of sources 1 to `last_in_table` */
     size_t last_in_table;       /**< Sources after this index are searched in their own trees. */
     uint64_t length;
-    struct bzd_delta delta;
+    struct bzd_buffer delta; /**< See bzd_derive(). */
 };
 
 static bool has_scores(const struct bzd_value *value) {
@@ -235,7 +236,7 @@ static const struct source *largest_source(const struct combining *job) {
 
 /**
  * Returns true if the result should be made by editing a copy of `base`. The members that only `base` has
- * must reach the result unchanged, and the result must be too large to be compact.
+ * must reach the result unchanged, and the result must be too large to be compact or an intset.
  */
 static bool is_close_to(const struct combining *job, const struct source *base) {
     /* An edit costs about as much as loading this many members. Only a union of sets is edited in bulk. */
@@ -250,6 +251,8 @@ static bool is_close_to(const struct combining *job, const struct source *base) 
     uint64_t others = 0;
     for (const struct source *source = job->sources; source < job->sources + job->count; source++)
         others += source != base ? bzd_value_count(source->value) : 0;
+    if (removes && count <= others + BZD_INTSET_MAX)
+        return false;
     return others * (removes || has_scores(job->result) ? LOADS_FOR_EDIT : 1) <= count &&
            count - (removes ? others : 0) > job->members.heap->set_limit.length_max &&
            !bzd_tree_is_compact(base->value->trees);
@@ -280,7 +283,13 @@ static int plan_edit(void *user, const blitzdb_element *member) {
         if (edit.element.score == old->score)
             return BLITZDB_OK;
     }
-    return bzd_edit_append(&job->delta.edits, &edit);
+    return bzd_edit_append(&job->delta, &edit);
+}
+
+static bool is_target(const struct combining *job, const struct source *source) {
+    const blitzdb_key *key = &job->keys[source->index], *target = job->options.target;
+    return key->keyspace == target->keyspace &&
+           bzd_slice_equal(bzd_slice_of(key->data, key->size), bzd_slice_of(target->data, target->size));
 }
 
 /**
@@ -290,17 +299,12 @@ static int plan_edit(void *user, const blitzdb_element *member) {
  * with many keys that share pages would need far more memory after a restart than its limit allows.
  */
 static blitzdb_status copy_base(struct combining *job, const struct source *base) {
-    const blitzdb_key *key = &job->keys[base->index], *target = job->options.target;
-    const bool replaces =
-        key->keyspace == target->keyspace &&
-        bzd_slice_equal(bzd_slice_of(key->data, key->size), bzd_slice_of(target->data, target->size));
     const struct bzd_value empty = *job->result;
     blitzdb_status status = BLITZDB_OK;
-    job->delta.base = key;
     for (unsigned i = 0; i < BZD_TREES_MAX; i++)
         job->result->trees[i].root = base->value->trees[i].root;
     bzd_value_retain(job->result);
-    for (unsigned i = 0; i < BZD_TREES_MAX && !replaces && status == BLITZDB_OK; i++)
+    for (unsigned i = 0; i < BZD_TREES_MAX && !is_target(job, base) && status == BLITZDB_OK; i++)
         status = bzd_tree_own_all(&job->result->trees[i]);
     if (status != BLITZDB_OK) {
         bzd_value_release(job->result);
@@ -309,21 +313,23 @@ static blitzdb_status copy_base(struct combining *job, const struct source *base
     return status;
 }
 
-/** Turns the copy of `base` into the result, and describes the change in the delta. */
+/** Turns the copy of `base` into the result. It keeps the delta if `base` is the target. */
 static int edit_copy(struct combining *job, const struct source *base) {
-    struct bzd_buffer *edits = &job->delta.edits;
+    struct bzd_buffer *edits = &job->delta;
     /* A member that several sources have needs one edit with all of its scores. Other edits may be repeated.
      */
     const bool aggregates = job->options.kind == BLITZDB_UNION && has_scores(job->result);
     int answer = show_sources(job, base, aggregates ? unite : plan_edit);
     for (size_t i = 0; i < job->members.count && answer == 0; i++)
         answer = plan_edit(job, &job->members.elements[i]);
-    if (answer != 0)
-        return answer;
+    if (answer == 0 && edits->size > 0)
+        answer = bzd_value_replay(job->result, bzd_slice_of(edits->data, edits->size));
     /* The store is a write even if no member changes. Its record needs an edit, so it repeats one member. */
-    if (edits->size == 0)
-        return bzd_value_save(job->result, &(uint64_t){0}, 1, edits);
-    return bzd_value_replay(job->result, bzd_slice_of(edits->data, edits->size));
+    if (answer == 0 && edits->size == 0)
+        answer = bzd_value_save(job->result, &(uint64_t){0}, 1, edits);
+    if (!is_target(job, base))
+        edits->size = 0;
+    return answer;
 }
 
 /** Collects the members of an intersection or a difference. */
@@ -385,7 +391,7 @@ static blitzdb_status combine(void *user, size_t count, blitzdb *const sources[]
     const blitzdb_combine_options *options = &job->options;
     job->count = count;
     job->length = 0;
-    job->delta.edits.size = 0;
+    job->delta.size = 0;
     job->result = &result->scope->value->value;
     bzd_value_init(job->result, job->result->trees->home, bzd_type_at(options->type));
     job->last_in_table = 0;
@@ -449,10 +455,10 @@ blitzdb_status blitzdb_combine(blitzdb *db, size_t count, const blitzdb_key sour
     job.sources = bzd_alloc(&db->core->env, count * sizeof *job.sources);
     if (job.sources == NULL)
         return BLITZDB_NO_MEMORY;
-    job.delta.edits.env = &db->core->env;
+    job.delta.env = &db->core->env;
     status = bzd_derive(db, count, sources, job.options.target, combine, &job,
                         job.options.target != NULL ? outcome_out : NULL, &job.delta);
-    bzd_buffer_deinit(&job.delta.edits);
+    bzd_buffer_deinit(&job.delta);
     bzd_free(&db->core->env, job.sources);
     return status;
 }

@@ -24,7 +24,7 @@ struct derivation {
     blitzdb **handles;
     blitzdb_key *keys;
     struct bzd_assignment result;
-    const struct bzd_delta *delta;
+    const struct bzd_buffer *delta;
     bool logs_delta;
     bool is_made; /**< the result matches the current read views */
     bool may_compute_locked;
@@ -90,7 +90,8 @@ static blitzdb_status make(struct derivation *job) {
     job->result.parts.number = 0;
     job->outcome.length = bzd_value_shown_count(value);
     job->is_made = true;
-    job->logs_delta = bzd_delta_is_worth_logging(job->delta, job->db->core);
+    job->logs_delta = job->db->core->logging && job->delta != NULL && job->delta->size > 0 &&
+                      job->delta->size <= BZD_DELTA_SIZE_MAX;
     return status;
 }
 
@@ -103,12 +104,6 @@ static blitzdb_status prepare(struct derivation *job) {
     return BLITZDB_OK;
 }
 
-/** Returns CONDITION_FAILED if the whole result must be logged instead. */
-static blitzdb_status store_delta(const struct derivation *job, blitzdb *inside) {
-    return job->logs_delta ? bzd_delta_store(job->delta, &job->result.value, inside, &job->keys[job->count])
-                           : BLITZDB_CONDITION_FAILED;
-}
-
 static blitzdb_status store(struct derivation *job, const blitzdb *inside) {
     const blitzdb_key *target = &job->keys[job->count];
     blitzdb *handle = bzd_section_handle(inside->section, target->keyspace);
@@ -118,9 +113,8 @@ static blitzdb_status store(struct derivation *job, const blitzdb *inside) {
     if (status != BLITZDB_OK || !job->is_made)
         return status;
     job->outcome.removed = blitzdb_exists(handle, target->data, target->size) == BLITZDB_OK;
-    status = store_delta(job, handle);
-    if (status != BLITZDB_CONDITION_FAILED)
-        return status;
+    if (job->logs_delta)
+        return bzd_delta_store(job->delta, &job->result.value, handle, target);
     return bzd_assignment_store(&job->result, handle, bzd_slice_of(target->data, target->size), true);
 }
 
@@ -164,9 +158,9 @@ static blitzdb_status make_and_stage(struct derivation *job, const struct bzd_sc
         return BLITZDB_MEMORY_LIMIT;
     job->outcome.removed = txn_key->present;
     job->result.is_one_record = true;
-    status = store_delta(job, job->db);
-    return status != BLITZDB_CONDITION_FAILED ? status
-                                              : bzd_assignment_stage(&job->result, scope->txn, txn_key);
+    if (job->logs_delta)
+        return bzd_delta_store(job->delta, &job->result.value, job->db, target);
+    return bzd_assignment_stage(&job->result, scope->txn, txn_key);
 }
 
 /**
@@ -233,7 +227,7 @@ static blitzdb_status make_and_store(struct derivation *job) {
 
 blitzdb_status bzd_derive(blitzdb *db, size_t count, const blitzdb_key sources[], const blitzdb_key *target,
                           blitzdb_derive_fn derive, void *user, blitzdb_outcome *outcome_out,
-                          const struct bzd_delta *delta) {
+                          const struct bzd_buffer *delta) {
     struct derivation job = {.db = db, .count = count, .derive = derive, .user = user, .delta = delta};
     blitzdb_status status = derive != NULL ? bzd_enter_any(db) : BLITZDB_INVALID;
     if (status == BLITZDB_OK)

@@ -8,11 +8,11 @@
 #include "collections/delta.h"
 
 /**
- * Works like blitzdb_derive(). Unless `delta` is NULL, each call of `derive` either empties it, or describes
- * its result there with one of `sources` as the base.
+ * Works like blitzdb_derive(). Unless `delta` is NULL, each call of `derive` either empties it, or fills it
+ * with the edits that turn the target into the result. The target must then be one of the sources.
  */
 blitzdb_status bzd_derive(blitzdb *db, size_t count, const blitzdb_key sources[], const blitzdb_key *target,
                           blitzdb_derive_fn derive, void *user, blitzdb_outcome *outcome_out,
-                          const struct bzd_delta *delta);
+                          const struct bzd_buffer *delta);
 
 #endif

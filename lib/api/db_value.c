@@ -145,7 +145,8 @@ static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_txn_key *from, 
 static void prepare_copy(const blitzdb *db, const struct bzd_txn_key *from,
                          struct bzd_assignment *assignment) {
     struct blitzdb_value frozen;
-    if (db->section != NULL || bzd_checkpoint_accepts_copies(&db->core->checkpoint) ||
+    if (db->section != NULL || !bzd_checkpoint_is_running(&db->core->checkpoint) ||
+        bzd_copy_sources_have_room(&db->core->checkpoint.copy_sources) ||
         bzd_reading_freeze(&frozen, &db->core->handles[0][from->selected], from->key) != BLITZDB_OK)
         return;
     assignment->value = frozen.value;

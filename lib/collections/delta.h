@@ -1,30 +1,23 @@
 /**
  * @file
- * @brief Stores a collection that differs little from the collection of some key, and logs only the
- * difference.
+ * @brief Replaces a collection with an edited copy of itself, and logs only the edits, which are the *delta*.
  *
- * The log receives a COPY record, unless that key is the target itself, and then an EDIT record.
+ * A result under another key is logged in full. As a COPY and an EDIT record, it would share its source's
+ * pages after a replay, and a salvage that has lost an earlier change of the source would skip the EDIT.
  */
 #ifndef BZD_DELTA_H
 #define BZD_DELTA_H
 
 #include "collections/call.h"
 
-/** Describes a collection as the current collection of the key `base`, with `edits` applied. */
-struct bzd_delta {
-    const blitzdb_key *base;
-    struct bzd_buffer edits; /**< If this is empty, the delta describes nothing. */
-};
-
-/** Returns true if it is better to log the delta, which may be NULL, than the whole collection. */
-bool bzd_delta_is_worth_logging(const struct bzd_delta *delta, const struct bzd_core *core);
+/** A replica applies an EDIT record under the key's lock, so a larger change must be logged in parts. */
+enum { BZD_DELTA_SIZE_MAX = 256 * 1024 };
 
 /**
- * Stores `value`, which the delta describes, under `target` without an expiry. `inside` is the handle of a
- * section or transaction that has locked both keys. Returns CONDITION_FAILED, and changes nothing, if a COPY
- * record cannot be logged now.
+ * Stores `value` under `target` without an expiry. The edits in `delta` must turn the key's current
+ * collection into `value`. `inside` is the handle of a section or transaction that has locked the key.
  */
-blitzdb_status bzd_delta_store(const struct bzd_delta *delta, const struct bzd_value *value, blitzdb *inside,
+blitzdb_status bzd_delta_store(const struct bzd_buffer *delta, const struct bzd_value *value, blitzdb *inside,
                                const blitzdb_key *target);
 
 #endif

@@ -17,7 +17,9 @@
  * NO_MEMORY.
  */
 blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place);
-/** Copies all shared pages and nodes. It may return NO_MEMORY, or CONDITION_FAILED if an item is in a blob.
+/**
+ * Copies all shared pages and nodes. Blobs stay shared, so it gives up with CONDITION_FAILED if they take
+ * more than a sixteenth of the tree's memory. It may return NO_MEMORY.
  */
 blitzdb_status bzd_tree_own_all(struct bzd_tree *tree);
 

@@ -79,13 +79,16 @@ static void enter_next_page(struct bzd_place *place, const struct bzd_tree *tree
 }
 
 blitzdb_status bzd_tree_own_all(struct bzd_tree *tree) {
+    enum { BLOB_SHARE = 16 };
+    const struct bzd_heap *heap = tree->home.heap;
+    const uint64_t blob_bytes_max = bzd_tree_bytes(heap, tree->root) / BLOB_SHARE;
     blitzdb_status status = BLITZDB_OK;
-    for (uint64_t rank = 0; status == BLITZDB_OK && rank < bzd_tree_count(tree->home.heap, tree->root);) {
+    for (uint64_t rank = 0, blob_bytes = 0;
+         status == BLITZDB_OK && rank < bzd_tree_count(heap, tree->root);) {
         struct bzd_place place;
         enter_next_page(&place, tree, &rank);
-        const bool has_blob =
-            memchr(bzd_page_sizes(place.page), BZD_BLOB_MARK, place.page->head.count) != NULL;
-        status = has_blob ? BLITZDB_CONDITION_FAILED : bzd_tree_own(tree, &place);
+        blob_bytes += bzd_page_bytes(place.page) - place.page->block_size;
+        status = blob_bytes > blob_bytes_max ? BLITZDB_CONDITION_FAILED : bzd_tree_own(tree, &place);
     }
     return status;
 }

@@ -134,11 +134,6 @@ bzd_checkpoint_is_running(const struct bzd_checkpoint *checkpoint) {
     return atomic_load_explicit(&checkpoint->state, memory_order_acquire) != BZD_CHECKPOINT_IDLE;
 }
 
-/** Returns false if a running snapshot has no room for the source of another COPY record (copy_sources.h). */
-static inline bool bzd_checkpoint_accepts_copies(const struct bzd_checkpoint *checkpoint) {
-    return !bzd_checkpoint_is_running(checkpoint) || bzd_copy_sources_have_room(&checkpoint->copy_sources);
-}
-
 /** Returns the number of changes by callers that the last snapshot in the database's directory may lack. */
 uint64_t bzd_checkpoint_changes_since(const struct bzd_checkpoint *checkpoint);
 /** Bytes of log that a recovery would read now. The database has a log. */

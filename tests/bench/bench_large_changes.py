@@ -115,7 +115,7 @@ def measure(group, name, *command):
 
 def sorted_set(group, options):
     fill(group, FILL_SORTED_SET, "source", options.elements)
-    # The weight changes every member. Without it, the log would receive only a COPY record.
+    # The weight changes every member. Without it, the pages would only be copied.
     measure(group, "ZUNIONSTORE", "ZUNIONSTORE", "result", 1, "source", "WEIGHTS", 2)
     measure(group, "the same in a script", "EVAL", "return redis.call('ZUNIONSTORE', 'result', 1, 'source', 'WEIGHTS', 2)", 0)
     measure(group, "ZREMRANGEBYSCORE", "ZREMRANGEBYSCORE", "source", 0, options.elements * 9 // 10)
@@ -123,9 +123,7 @@ def sorted_set(group, options):
 
 def plain_set(group, options):
     fill(group, FILL_SET, "source", options.elements)
-    # With this many new members, the whole result is logged.
-    run(group.leader(), encode("SADD", "more", *("more:%d" % i for i in range(20000))))
-    measure(group, "SUNIONSTORE", "SUNIONSTORE", "result", "source", "more")
+    measure(group, "SUNIONSTORE", "SUNIONSTORE", "result", "source")
 
 
 def flush(group, options):

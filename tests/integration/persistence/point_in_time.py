@@ -212,7 +212,7 @@ def case_member(program):
         leader, (follower,) = group.leader(), group.followers()
         until(lambda: leader.ask("ACL", "SETUSER", "old", "on", ">secret") == b"OK", "the group has a user")
         large = ["%040d" % i for i in range(20000)]
-        ask_all(leader.client(), [("SADD", "{w}set", *large), ("SINTERSTORE", "{w}copy", "{w}set")])
+        ask_all(leader.client(), [("SADD", "{w}set", *large), ("SUNIONSTORE", "{w}union", "{w}set")])
         counts = flush_under_writers(leader, group.members)
         with single(program, data=undo(leader, listing(leader, "FLUSHALL"))) as restored:
             expect_counts(restored, counts)
@@ -222,7 +222,7 @@ def case_member(program):
         founders.members[0].data = output
         with founders:
             expect_counts(founders.leader(), counts)
-            expect(founders.leader().ask("SCARD", "{w}copy") == len(large), "the large change is whole")
+            expect(founders.leader().ask("SCARD", "{w}union") == len(large), "the large change is whole")
             until(lambda: founders.leader().ask("ACL", "SETUSER", "new") == b"OK", "the new group stores its users")
             expect(founders.leader().ask("ACL", "USERS") == [b"default", b"new"], "the old group's users are not restored")
         leader = group.settle()

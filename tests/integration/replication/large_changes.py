@@ -39,7 +39,7 @@ def large_writes(options):
     yield [("BITOP", "NOT", "large", "APPEND")], len(VALUE)
     yield [("HSET", "large", "a", half, "b", half)], 2
     yield [("MULTI",), ("RPUSH", "large", half), ("RPUSH", "large", half), ("EXEC",)], [1, 2]
-    union = "ZUNIONSTORE", "large", 1, "members", "WEIGHTS", 2  # Without a weight, only a COPY record would be logged.
+    union = "ZUNIONSTORE", "large", 1, "members", "WEIGHTS", 2
     yield [union], MEMBERS
     yield [("MULTI",), union, ("ZPOPMIN", "large"), ("ZREMRANGEBYRANK", "large", 0, -2),
            ("EXEC",)], [MEMBERS, [b"0" * 60, b"0"], MEMBERS - 2]
@@ -128,7 +128,7 @@ def writers_of_the_same_key_lose_nothing(options, is_transaction=False):
         expect(MEMBERS <= copied <= MEMBERS + added and removed == MEMBERS - 10, "wrong replies: %s" % large.result())
         expect(leader.ask("ZCARD", "members") == 10 + added, "a write beside the removal was lost")
         leader.ask("ZREMRANGEBYRANK", "copy", 0, -200)
-        ask_all(leader.client(), [("ZADD", "few", 1, "one"), ("ZUNIONSTORE", "merged", 2, "copy", "few")])
+        ask_all(leader.client(), [("ZADD", "few", 1, "one"), ("ZUNIONSTORE", "copy", 2, "copy", "few")])
         group.digest()
 
 

@@ -1,4 +1,4 @@
-/* A union or difference that is close to one source logs only the difference, and is recovered from that. */
+/* A union or difference that is close to one source is made by editing a copy of that source. */
 #include <errno.h>
 
 #include "collection_fixture.h"
@@ -26,7 +26,9 @@ static uint64_t sum_of(const blitzdb_key *key) {
 }
 
 static uint64_t sum_of_all(void) {
-    return sum_of(&keys[0]) + 3 * sum_of(&keys[1]) + 7 * sum_of(&keys[2]);
+    int64_t expire_at_ms = 0;
+    cr_assert_eq(blitzdb_expire_time(db, T("large"), &expire_at_ms), exists_text(db, "large"));
+    return (uint64_t)expire_at_ms + sum_of(&keys[0]) + 3 * sum_of(&keys[1]) + 7 * sum_of(&keys[2]);
 }
 
 /** Without a target, the result is computed from all members, so it serves as the reference. */
@@ -82,26 +84,26 @@ static void expect_recovered(void) {
     cr_assert_eq(sum_of_all(), before);
 }
 
-static void check_small_record(enum handle_kind kind, const blitzdb_key *target) {
+static void check_store(enum handle_kind kind, const blitzdb_key *target) {
     OK(blitzdb_expire_at(db, T("large"), mem_env_now_ms(disk) + 1000, 0));
     const uint64_t expected = expected_sum(), source = sum_of(keys), position = blitzdb_log_position(db);
 
     OK(store(kind, target, 0));
 
-    cr_assert_leq(blitzdb_log_position(db) - position, LOGGED_BYTES_MAX);
+    cr_assert_eq(blitzdb_log_position(db) - position <= LOGGED_BYTES_MAX, target == keys);
     cr_assert_eq(sum_of(keys), target == keys ? expected : source);
     mem_env_advance_ms(disk, 2000); /* The result does not inherit the expiry. */
     cr_assert_eq(sum_of(target), expected);
     expect_recovered();
 }
 
-Test(delta, logs_only_the_difference) {
+Test(delta, is_logged_only_if_the_large_source_is_the_target) {
     for (unsigned variant = 0; variant < 4; variant++) {
         options.kind = variant < 2 ? BLITZDB_UNION : BLITZDB_DIFFERENCE;
         for (enum handle_kind kind = PLAIN; kind < HANDLE_KINDS; kind++) {
             for (size_t target = 0; target < 3; target++) {
                 fill_sources(variant % 2 == 0 ? SET : SORTED);
-                check_small_record(kind, &keys[target]);
+                check_store(kind, &keys[target]);
             }
         }
     }
@@ -158,6 +160,7 @@ Test(delta, changes_nothing_if_memory_runs_out) {
         const blitzdb_key *target = &keys[variant % 3];
         fill_sources(SORTED);
         fill("few", SORTED, 0, LARGE_COUNT / 20, 0); /* The EDIT record needs an allocation of its own. */
+        OK(blitzdb_expire_at(db, T("large"), mem_env_now_ms(disk) + 1000, 0));
         const uint64_t before = sum_of_all(), expected = expected_sum();
         uint64_t failing = 1;
         for (blitzdb_status status; (status = store(variant / 3, target, failing)) != BLITZDB_OK; failing++) {
@@ -170,10 +173,7 @@ Test(delta, changes_nothing_if_memory_runs_out) {
     }
 }
 
-/**
- * Stores a result before one of the snapshot's file calls. It then changes the source, so that the snapshot
- * sees a later state than the COPY record did.
- */
+/** Stores results before one of the snapshot's file calls, and then changes their source. */
 static void store_during_snapshot(void *calls_left, enum mem_env_call call, const char *path) {
     (void)call;
     if (strstr(path, "snapshot") == NULL || --*(int *)calls_left != 0)
@@ -211,9 +211,10 @@ bool __wrap_bzd_assignment_can_fit(const struct bzd_assignment *assignment, cons
 
 Test(delta, is_computed_again_if_a_source_changes) {
     fill_sources(SORTED);
+    const uint64_t before = sum_of(keys);
     must_interfere = true;
-    OK(store(PLAIN, &keys[2], 0));
-    cr_assert_eq(sum_of(&keys[2]), sum_of(keys));
+    OK(store(PLAIN, keys, 0));
+    cr_assert_eq(sum_of(keys), before);
     expect_recovered();
 }
 
@@ -230,7 +231,8 @@ static int note_if_short(void *user, const blitzdb_element *element) {
 
 /* Only a compact set keeps the order of insertion. */
 Test(delta, makes_a_small_difference_compact) {
-    enum { COMPACT_COUNT_MAX = 128, COMPACT_SIZE_MAX = 64 };
+    enum { COMPACT_COUNT_MAX = 600, COMPACT_SIZE_MAX = 16 };
+    OK(blitzdb_set_compact_limit(db, SET, COMPACT_COUNT_MAX, COMPACT_SIZE_MAX));
     add_padded("large", COMPACT_COUNT_MAX + 1, COMPACT_SIZE_MAX);
     add_padded("few", 8, COMPACT_SIZE_MAX);
     options.kind = BLITZDB_DIFFERENCE;
@@ -246,6 +248,16 @@ static uint64_t entry_bytes(void) {
     return stats.entry_bytes;
 }
 
+Test(delta, packs_a_small_difference_of_integers) {
+    blitzdb_key_info info = {.struct_size = sizeof info};
+    add_padded("large", 520, 1);
+    add_padded("few", 20, 1);
+    options.kind = BLITZDB_DIFFERENCE;
+    OK(store(PLAIN, keys, 0));
+    OK(blitzdb_inspect(db, T("large"), &info));
+    cr_assert_lt(info.memory_bytes, 1500);
+}
+
 /* Otherwise the memory limit would admit more results than fit into memory after a restart. */
 Test(delta, shares_no_memory_between_keys) {
     for (int width = 30; width <= 300; width *= 10) {
@@ -255,6 +267,8 @@ Test(delta, shares_no_memory_between_keys) {
         const uint64_t before = entry_bytes();
         OK(store(PLAIN, &keys[2], 0));
         cr_assert_geq(entry_bytes() - before, (uint64_t)width * LARGE_COUNT);
+        reopen();
+        cr_assert_geq(entry_bytes(), (uint64_t)width * LARGE_COUNT * 2);
         cr_assert_eq(sum_of(&keys[2]), sum_of(keys));
     }
 }
