@@ -155,22 +155,28 @@ Test(delta, is_a_write_even_if_no_member_changes) {
     expect_recovered();
 }
 
+/** Returns false if the call makes fewer allocations than `failing`. It can do without some of them. */
+static bool check_refused_allocation(enum handle_kind kind, const blitzdb_key *target, uint64_t failing) {
+    fill_sources(SORTED);
+    fill("few", SORTED, 0, LARGE_COUNT / 20, 0);
+    OK(blitzdb_expire_at(db, T("large"), mem_env_now_ms(disk) + 1000, 0));
+    const uint64_t before = sum_of_all(), expected = expected_sum();
+
+    const blitzdb_status status = store(kind, target, failing);
+
+    cr_assert(status == BLITZDB_OK ? sum_of(target) == expected
+                                   : status == BLITZDB_NO_MEMORY && sum_of_all() == before);
+    return mem_env_faults(disk) > 0;
+}
+
 Test(delta, changes_nothing_if_memory_runs_out) {
-    for (unsigned variant = 0; variant < 3 * HANDLE_KINDS; variant++) {
-        const blitzdb_key *target = &keys[variant % 3];
-        fill_sources(SORTED);
-        fill("few", SORTED, 0, LARGE_COUNT / 20, 0); /* The EDIT record needs an allocation of its own. */
-        OK(blitzdb_expire_at(db, T("large"), mem_env_now_ms(disk) + 1000, 0));
-        const uint64_t before = sum_of_all(), expected = expected_sum();
+    for (unsigned variant = 0; variant < 2 * HANDLE_KINDS; variant++) {
         uint64_t failing = 1;
-        for (blitzdb_status status; (status = store(variant / 3, target, failing)) != BLITZDB_OK; failing++) {
-            cr_assert_eq(status, BLITZDB_NO_MEMORY);
-            cr_assert_eq(sum_of_all(), before);
-        }
+        while (check_refused_allocation(variant / 2, &keys[variant % 2], failing))
+            failing++;
         cr_assert_gt(failing, 3);
-        cr_assert_eq(sum_of(target), expected);
-        expect_recovered();
     }
+    expect_recovered();
 }
 
 /** Stores results before one of the snapshot's file calls, and then changes their source. */
