@@ -107,8 +107,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
                     integration 300 transfer_groups ${run} tools/transfer_target.py ${server}
                     groups changes $<$<BOOL:${BLITZDB_HAS_TLS}>:tls>)
                 blitzdb_add_script(
-                    integration 300 transfer_new_group ${run} tools/transfer_overlaps.py ${server}
-                    new_group first_meet)
+                    integration 300 transfer_new_group ${run} tools/transfer_overlaps.py ${server} new_group)
                 blitzdb_add_script(
                     integration 600 import_follow ${run} tools/import_follow.py ${server}
                     --cli $<TARGET_FILE:blitzdb-cli> --builds ${PROJECT_SOURCE_DIR}/build)
@@ -390,7 +389,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             endif()
             blitzdb_add_script(
                 integration 300 transfer_overlaps ${run} tools/transfer_overlaps.py ${server}
-                early_interrupt same_state_file same_large_key)
+                early_interrupt same_state_file)
             blitzdb_add_script(
                 integration 600 transfer_8 ${run} tools/transfer.py ${cli}
                 --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server unknown_type stream_payloads)

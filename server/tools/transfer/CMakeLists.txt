@@ -59,7 +59,6 @@ add_library(
     target/evictions.c
     target/target_check.c
     target/pipeline.c
-    target/temporary_key.c
     target/routing_sink.c
     target/masters.c
     target/preflight.c

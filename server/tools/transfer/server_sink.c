@@ -1,9 +1,11 @@
 #include "server_sink.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include <blitzdb/expiry.h>
+#include <blitzdb/keyspace.h>
 
 #include "base/keyed_hash.h"
 #include "entry_commands.h"
@@ -11,7 +13,6 @@
 #include "server_reply.h"
 #include "stream_entry.h"
 #include "target/pipeline.h"
-#include "target/temporary_key.h"
 
 enum { SMALL_MAX = 1 << 18 }; /* the largest collection that is written with one command */
 
@@ -119,59 +120,47 @@ static bool put_small(struct server_sink *self, const struct bzx_entry *entry,
     return is_sent;
 }
 
-/*
- * Builds a collection under a temporary key, and renames it only when all of it is known to have arrived.
- * `*is_done_out` is false if the temporary key may have been deleted meanwhile.
- */
+/* Builds a collection under a temporary key, and renames it only when all of it is known to have arrived. */
 static bool build_and_rename(struct server_sink *self, struct bzx_entry entry,
-                             struct bzx_pending_command pending, struct bzx_temporary_key *temporary,
-                             bool *is_done_out) {
+                             struct bzx_pending_command pending, struct bzs_slice temporary) {
     const char *command = self->keeps_existing ? "RENAMENX" : "RENAME";
-    entry.key = temporary->name.data;
-    entry.key_size = temporary->name.size;
-    const struct bzs_slice words[] = {
-        {command, strlen(command)}, {entry.key, entry.key_size}, temporary->key};
+    const struct bzs_slice words[] = {{command, strlen(command)}, temporary, {entry.key, entry.key_size}};
+    entry.key = temporary.data;
+    entry.key_size = temporary.size;
     self->pipeline.has_refused_expiry = false;
     if (!bzx_entry_commands(&entry, self->stream, self->stream_version, send_step, self) ||
-        !bzx_temporary_key_check(temporary, is_done_out))
+        !bzx_pipeline_await(&self->pipeline, 0))
         return bzx_fail_memory(self->pipeline.failure); /* unless another failure came first */
-    if (!*is_done_out)
-        return true;
-    const uint64_t expired = self->sink.tally->expired;
     if (self->pipeline.has_refused_expiry)
         bzx_pipeline_count_refused_expiry(&self->pipeline);
-    else if (!bzx_pipeline_send(&self->pipeline, pending, words, 3) ||
-             !bzx_pipeline_await(&self->pipeline, 0))
+    else if (!bzx_pipeline_send(&self->pipeline, pending, words, 3))
         return false;
-    /* A key that was missing at the rename is counted as expired, but another run may have deleted it. */
-    if (self->sink.tally->expired != expired && !bzx_temporary_key_check(temporary, is_done_out))
-        return false;
-    return !*is_done_out || bzx_temporary_key_release(temporary);
+    return send_step(self, (struct bzs_slice[]){{"DEL", 3}, temporary}, 2);
+}
+
+/* Names the temporary key. Where slots matter, a hash tag in front puts it into the slot of the entry. */
+static bool name_temporary(const struct server_sink *self, const struct bzx_entry *entry,
+                           struct bzx_byte_buffer *name_out) {
+    char tag[BZS_DECIMAL_SIZE + 2] = "";
+    unsigned slot = blitzdb_slot_of(entry->key, entry->key_size), number = 0;
+    if (self->has_slots)
+        do
+            (void)snprintf(tag, sizeof tag, "{%u}", number++);
+        while (blitzdb_slot_of(tag, strlen(tag)) != slot);
+    return bzx_byte_buffer_append_text(name_out, tag) &&
+           bzx_byte_buffer_append(name_out, entry->key, entry->key_size) &&
+           bzx_byte_buffer_append_text(name_out, ".blitzdb-tmp");
 }
 
 static bool put_large(struct server_sink *self, const struct bzx_entry *entry,
                       struct bzx_pending_command pending) {
-    enum { ATTEMPTS_MAX = 5 };
-    if (!bzx_pipeline_await(&self->pipeline, 0))
-        return false;
-    struct bzx_temporary_key temporary = {
-        .pipeline = &self->pipeline, .key = {entry->key, entry->key_size}, .has_slots = self->has_slots};
-    const struct bzx_tally before = *self->sink.tally;
-    bool is_ok = true, is_done = false;
-    pending.done = 0; /* The put is complete only when the claim has been deleted too. */
-    for (int attempt = 0; is_ok && !is_done && attempt < ATTEMPTS_MAX; attempt++) {
-        is_ok = bzx_temporary_key_acquire(&temporary) &&
-                build_and_rename(self, *entry, pending, &temporary, &is_done);
-        if (!is_ok || !is_done)
-            *self->sink.tally = before;
-    }
-    bzx_temporary_key_deinit(&temporary);
-    if (is_ok && is_done)
-        return true;
-    self->pipeline.is_broken = true; /* The saved position must not move past this key. */
-    return bzx_fail(self->pipeline.failure, BZX_EXIT_FAILED,
-                    "%.200s: temporary keys keep disappearing; stop other imports, or raise maxmemory",
-                    bzt_client_name(self->pipeline.client));
+    struct bzx_byte_buffer temporary = {NULL, 0, 0};
+    bool is_put = name_temporary(self, entry, &temporary)
+                      ? build_and_rename(self, *entry, pending,
+                                         (struct bzs_slice){(const char *)temporary.data, temporary.size})
+                      : bzx_fail_memory(self->pipeline.failure);
+    bzx_byte_buffer_deinit(&temporary);
+    return is_put;
 }
 
 static unsigned stream_version_of(const char *info) {
@@ -439,7 +428,7 @@ static void close_sink(struct bzx_sink *sink) {
     free(self);
 }
 
-struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mode, enum bzx_slots slots,
+struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mode, bool has_slots,
                                  struct bzx_tally *tally, struct bzx_failure *failure) {
     struct server_sink *self = calloc(1, sizeof *self);
     if (self == NULL) {
@@ -451,8 +440,8 @@ struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mo
     bzs_hash_key_init(&self->hash_key);
     self->pipeline.client = client;
     self->keeps_existing = mode == BZX_PUT_SKIP_EXISTING;
-    self->has_slots = slots != BZX_SLOTS_NONE;
+    self->has_slots = has_slots;
     self->pipeline.batch.permission =
-        slots == BZX_SLOTS_ENFORCED || self->keeps_existing ? BZX_BATCH_REFUSED : BZX_BATCH_UNTRIED;
+        has_slots || self->keeps_existing ? BZX_BATCH_REFUSED : BZX_BATCH_UNTRIED;
     return &self->sink;
 }

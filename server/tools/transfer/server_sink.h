@@ -3,7 +3,7 @@
  * @brief A sink that writes to a server of the Redis protocol. Each key gets its whole value atomically.
  *
  * A string is written with SET or MSET, and a small collection with RESTORE. A large collection is built in
- * pieces under a temporary key (target/temporary_key.h) and then renamed, so no argument is too large and no
+ * pieces under its key with the suffix `.blitzdb-tmp` and then renamed, so no argument is too large and no
  * command runs long.
  *
  * A few thousand commands or a few megabytes are in flight at a time. An entry is stored once its reply has
@@ -16,18 +16,12 @@
 #include "entry_source.h"
 #include "put_mode.h"
 
-/** Says whether the server refuses commands whose keys are in different slots. */
-enum bzx_slots {
-    BZX_SLOTS_NONE,
-    BZX_SLOTS_POSSIBLE, /**< The server is in a Raft group, which may join a cluster during the run. */
-    BZX_SLOTS_ENFORCED,
-};
-
 /**
+ * @param has_slots the server refuses commands whose keys are in different slots
  * @par Ownership
  * the sink closes the client, also if it cannot be created.
  */
-struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mode, enum bzx_slots slots,
+struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mode, bool has_slots,
                                  struct bzx_tally *tally, struct bzx_failure *failure);
 
 /** Returns how many of the latest puts, including one that failed, are not known to be complete. */

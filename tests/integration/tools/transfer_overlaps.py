@@ -7,8 +7,6 @@
 import argparse
 import concurrent.futures
 import contextlib
-import itertools
-import json
 import os
 import select
 import signal
@@ -95,48 +93,6 @@ def case_same_state_file(scene):
     same("the state", state.read_text(), "of another run")
 
 
-def case_same_large_key(scene):
-    """Before each request for a large list, another import writes that list, or the first import is killed."""
-    def import_directly(*_):
-        scene.run(*words, server.socket)
-
-    def kill(tool):
-        tool.kill()
-        tool.wait(TIMEOUT_S)
-
-    def on_request(tool, request):
-        if b"blitzdb-tmp" in request and next(requests) == number:
-            action(tool)
-
-    def take_claim(_, request):
-        if b"RPUSH" in request:
-            ask(server, ("SET", "list.blitzdb-tmp", "0" * 16))
-
-    def check():
-        keys, found = ask(server, ("KEYS", "*"), ("LRANGE", "list", 0, -1), ("FLUSHALL",))[:2]
-        same("the keys and elements", (keys, [int(value) for value in found]), ([b"list"], list(range(300))))
-
-    server = scene.blitzdb()
-    words = "import", "--jsonl", "lines", "--replace", "--no-state", "--connect-timeout", TIMEOUT_S, "-s"
-    (scene.folder / "lines").write_text(json.dumps({"key": "list", "list": [{"value": "%1000d" % i} for i in range(300)]}))
-    for action in import_directly, kill:
-        for number in itertools.count():
-            requests = itertools.count()
-            status = run_through_proxy(scene, server, (*words, "proxy"), on_request)
-            if action is kill:
-                import_directly()
-            else:
-                same("the status", status, 0)
-            check()
-            if next(requests) <= number:
-                break
-    same("the status while another run builds the key", run_through_proxy(scene, server, (*words, "proxy"), take_claim), 1)
-    same("the keys", ask(server, ("KEYS", "*")), [[b"list.blitzdb-tmp"]])
-    ask(server, ("ACL", "SETUSER", "default", "-get"))
-    import_directly()
-    check()
-
-
 def case_new_group(scene):
     """A group joins during the import, receives an imported key, and is flushed."""
     old, new = (group.leader() for group in scene.groups([1, 1]))
@@ -150,20 +106,6 @@ def case_new_group(scene):
     same("the flush", new.ask("FLUSHALL"), b"OK")
     said = tool.communicate("", TIMEOUT_S)[1]
     same("the status and mark after " + said, (tool.returncode, new.info("all")["import_partial"]), (3, "1"))
-
-
-def case_first_meet(scene):
-    """The group joins a cluster after the import has connected, and then refuses to rename a key across slots."""
-    old, new = (group.leader() for group in scene.groups([1, 1]))
-    tool = scene.piped_import("-p", old.port, "--skip-existing", "--connect-timeout", TIMEOUT_S)
-    tool.stdin.write(lines(range(3000)))
-    tool.stdin.flush()
-    until(lambda: old.ask("DBSIZE"), "keys arrive")
-    same("MEET", old.ask("CLUSTER", "MEET", new.host, new.port), b"OK")
-    keys = "list", "{tag}list", "open{", "{}{empty}", "close}", ""
-    rest = "".join(json.dumps({"key": key, "list": [{"value": "x" * 300000}]}) + "\n" for key in keys)
-    said = tool.communicate(rest, TIMEOUT_S)[1]
-    same("the status and keys after " + said, (tool.returncode, old.ask("DBSIZE")), (0, 3000 + len(keys)))
 
 
 def main():

@@ -89,9 +89,8 @@ static bool connect_route(struct routing_sink *self, unsigned group) {
     if (client == NULL)
         return false;
     bzt_client_set_timeout(client, SILENCE_MS);
-    const enum bzx_slots slots =
-        bzx_deployment_is_sharded(self->deployment) ? BZX_SLOTS_ENFORCED : BZX_SLOTS_POSSIBLE;
-    route->sink = bzx_server_sink(client, self->mode, slots, self->sink.tally, &self->error);
+    route->sink = bzx_server_sink(client, self->mode, bzx_deployment_is_sharded(self->deployment),
+                                  self->sink.tally, &self->error);
     return route->sink != NULL;
 }
 
@@ -260,7 +259,7 @@ static struct bzx_sink *open_single(struct bzx_deployment *deployment, enum bzx_
     bool has_slots =
         info != NULL && bzt_type_has_text(info->type) && bzt_info_number(info->text, "cluster_enabled") != 0;
     bzt_reply_destroy(info);
-    return bzx_server_sink(client, mode, has_slots ? BZX_SLOTS_ENFORCED : BZX_SLOTS_NONE, tally, failure);
+    return bzx_server_sink(client, mode, has_slots, tally, failure);
 }
 
 struct bzx_sink *bzx_routing_sink(struct bzx_deployment *deployment, enum bzx_put_mode mode,
