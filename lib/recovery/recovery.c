@@ -19,6 +19,7 @@
 struct leftovers {
     const struct bzd_recovery_request *request;
     bool has_data; /**< something only a database could have written, and no half-finished creation */
+    bool has_unfinished_copy;
 };
 
 /** A creation that was interrupted leaves temporary files and a first segment without groups, nothing more.
@@ -26,9 +27,10 @@ struct leftovers {
 static int look_at_leftover(void *caller, const char *name) {
     struct leftovers *leftovers = caller;
     uint64_t number;
-    /* The tools that salvage or recover a database first write it into this subdirectory. */
-    const bool is_unfinished_copy = strcmp(name, ".partial-blitzdb") == 0;
-    if (is_unfinished_copy || bzd_name_number(name, BZD_SNAPSHOT_NAME_PREFIX, "", &number)) {
+    if (strcmp(name, ".partial-blitzdb") ==
+        0) { /* Tools write a new database into this subdirectory first. */
+        leftovers->has_unfinished_copy = true;
+    } else if (bzd_name_number(name, BZD_SNAPSHOT_NAME_PREFIX, "", &number)) {
         leftovers->has_data = true;
     } else if (bzd_name_number(name, BZD_WAL_NAME_PREFIX, "", &number)) {
         uint64_t size;
@@ -48,12 +50,16 @@ static blitzdb_status refuse_absent(const struct bzd_recovery_request *request) 
 /** Refuses a directory whose MANIFEST is gone: creating a database there would lose what it holds. */
 static blitzdb_status check_is_empty(const struct bzd_recovery_request *request) {
     const blitzdb_env *env = request->env;
-    struct leftovers leftovers = {request, false};
+    struct leftovers leftovers = {.request = request};
     int error = env->list_dir(env->user, request->dir, look_at_leftover, &leftovers);
     if (error == ENOENT)
         return refuse_absent(request);
     if (error != 0)
         return bzd_error_set(request->error, bzd_status_of_errno(error), error, "looking through %s",
+                             request->dir);
+    if (leftovers.has_unfinished_copy)
+        return bzd_error_set(request->error, BLITZDB_INVALID, 0,
+                             "%s/.partial-blitzdb is an unfinished salvage or recovery; repeat that command",
                              request->dir);
     if (leftovers.has_data)
         return bzd_error_set(

@@ -92,7 +92,7 @@ def unfinished_output_is_no_empty_database():
     for command in make_directory_commands():
         os.mkdir("out")
         expect(is_killed("fsync", 1, *command), "the run has ended")
-        expect("no MANIFEST" in run(3, "blitzdb-server", "--dir", "out", "--port", "0", "--unixsocket", "socket"), "no reason")
+        expect("unfinished" in run(1, "blitzdb-server", "--dir", "out", "--port", "0", "--unixsocket", "socket"), "no reason")
         run(0, *command)
         shutil.rmtree("out")
 
