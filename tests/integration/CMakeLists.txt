@@ -389,7 +389,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             endif()
             blitzdb_add_script(
                 integration 300 transfer_overlaps ${run} tools/transfer_overlaps.py ${server}
-                early_interrupt same_state_file)
+                early_interrupt same_state_file lost_temporary_key)
             blitzdb_add_script(
                 integration 600 transfer_8 ${run} tools/transfer.py ${cli}
                 --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server unknown_type stream_payloads)

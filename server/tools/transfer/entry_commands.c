@@ -101,12 +101,9 @@ static bool build_stream(struct appending to, blitzdb *stream, unsigned version)
     return to.is_taken && set_ids(&to, stream, version);
 }
 
-bool bzx_entry_commands(const struct bzx_entry *entry, blitzdb *stream, unsigned version, bzx_command_fn take,
-                        void *user) {
-    char time[BZS_DECIMAL_SIZE];
+bool bzx_entry_value_commands(const struct bzx_entry *entry, blitzdb *stream, unsigned version,
+                              bzx_command_fn take, void *user) {
     const struct bzs_slice key = {entry->key, entry->key_size};
-    const struct bzs_slice expire[] = {
-        {"PEXPIREAT", 9}, key, {time, bzs_format_integer(entry->expire_at_ms, time)}};
     bool is_taken = take(user, (struct bzs_slice[]){{"DEL", 3}, key}, 2);
     const struct bzs_slice set[] = {{"JSON.SET", 8}, key, {"$", 1}, {entry->value, entry->value_size}};
     if (entry->type == BLITZDB_TYPE_JSON)
@@ -116,6 +113,19 @@ bool bzx_entry_commands(const struct bzx_entry *entry, blitzdb *stream, unsigned
     else
         for (size_t offset = 0; is_taken && offset < entry->value_size;)
             is_taken = add_some(entry, &offset, take, user);
-    return is_taken && expire_fields(entry, take, user) &&
-           (entry->expire_at_ms == 0 || take(user, expire, 3));
+    return is_taken;
+}
+
+bool bzx_entry_expiry_commands(const struct bzx_entry *entry, bzx_command_fn take, void *user) {
+    char time[BZS_DECIMAL_SIZE];
+    const struct bzs_slice expire[] = {{"PEXPIREAT", 9},
+                                       {entry->key, entry->key_size},
+                                       {time, bzs_format_integer(entry->expire_at_ms, time)}};
+    return expire_fields(entry, take, user) && (entry->expire_at_ms == 0 || take(user, expire, 3));
+}
+
+bool bzx_entry_commands(const struct bzx_entry *entry, blitzdb *stream, unsigned version, bzx_command_fn take,
+                        void *user) {
+    return bzx_entry_value_commands(entry, stream, version, take, user) &&
+           bzx_entry_expiry_commands(entry, take, user);
 }

@@ -24,4 +24,11 @@ typedef bool (*bzx_command_fn)(void *user, const struct bzs_slice words[], size_
 bool bzx_entry_commands(const struct bzx_entry *entry, blitzdb *stream, unsigned version, bzx_command_fn take,
                         void *user);
 
+/** Emits the first part of those commands, which builds the value without any expiry. */
+bool bzx_entry_value_commands(const struct bzx_entry *entry, blitzdb *stream, unsigned version,
+                              bzx_command_fn take, void *user);
+
+/** Emits the second part, which sets the expiries of the key and its fields. */
+bool bzx_entry_expiry_commands(const struct bzx_entry *entry, bzx_command_fn take, void *user);
+
 #endif

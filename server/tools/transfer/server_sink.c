@@ -120,18 +120,49 @@ static bool put_small(struct server_sink *self, const struct bzx_entry *entry,
     return is_sent;
 }
 
+/*
+ * Asks whether a key has as many elements as its entry. If the key is evicted, or deleted by another run,
+ * while it is being built, the remaining commands create it again. The key passes if the user may not ask.
+ */
+static bool check_length(struct server_sink *self, const struct bzx_entry *entry, bool *is_whole_out) {
+    static const char *const commands[] = {[BLITZDB_TYPE_HASH] = "HLEN",
+                                           [BLITZDB_TYPE_SET] = "SCARD",
+                                           [BLITZDB_TYPE_SORTED_SET] = "ZCARD",
+                                           [BLITZDB_TYPE_LIST] = "LLEN",
+                                           [BLITZDB_TYPE_STREAM] = "XLEN"};
+    const char *command = commands[entry->type];
+    const struct bzs_slice words[] = {{command, strlen(command)}, {entry->key, entry->key_size}};
+    uint64_t length = bzx_entry_measure(entry).count;
+    if (self->stream != NULL &&
+        blitzdb_collection_length(self->stream, NULL, 0, entry->type, &length) != BLITZDB_OK)
+        return false;
+    if (!bzx_pipeline_await(&self->pipeline, 0) || !bzx_pipeline_append(&self->pipeline, words, 2))
+        return false;
+    struct bzt_reply *reply = bzx_pipeline_read(&self->pipeline, command);
+    if (reply == NULL)
+        return false;
+    *is_whole_out = reply->type != BZT_INTEGER || (uint64_t)reply->integer == length;
+    bzt_reply_destroy(reply);
+    return true;
+}
+
 /* Builds a collection under a temporary key, and renames it only when all of it is known to have arrived. */
-static bool build_and_rename(struct server_sink *self, struct bzx_entry entry,
+static bool build_and_rename(struct server_sink *self, const struct bzx_entry *given,
                              struct bzx_pending_command pending, struct bzs_slice temporary) {
+    struct bzx_entry entry = *given;
+    bool is_whole = false;
     const char *command = self->keeps_existing ? "RENAMENX" : "RENAME";
     const struct bzs_slice words[] = {{command, strlen(command)}, temporary, {entry.key, entry.key_size}};
     entry.key = temporary.data;
     entry.key_size = temporary.size;
     self->pipeline.has_refused_expiry = false;
-    if (!bzx_entry_commands(&entry, self->stream, self->stream_version, send_step, self) ||
+    if (!bzx_entry_value_commands(&entry, self->stream, self->stream_version, send_step, self) ||
+        !check_length(self, &entry, &is_whole) || !bzx_entry_expiry_commands(&entry, send_step, self) ||
         !bzx_pipeline_await(&self->pipeline, 0))
         return bzx_fail_memory(self->pipeline.failure); /* unless another failure came first */
-    if (self->pipeline.has_refused_expiry)
+    if (!is_whole)
+        bzx_tally_skip_key(self->sink.tally, "collection evicted or changed midway", given);
+    else if (self->pipeline.has_refused_expiry)
         bzx_pipeline_count_refused_expiry(&self->pipeline);
     else if (!bzx_pipeline_send(&self->pipeline, pending, words, 3))
         return false;
@@ -156,7 +187,7 @@ static bool put_large(struct server_sink *self, const struct bzx_entry *entry,
                       struct bzx_pending_command pending) {
     struct bzx_byte_buffer temporary = {NULL, 0, 0};
     bool is_put = name_temporary(self, entry, &temporary)
-                      ? build_and_rename(self, *entry, pending,
+                      ? build_and_rename(self, entry, pending,
                                          (struct bzs_slice){(const char *)temporary.data, temporary.size})
                       : bzx_fail_memory(self->pipeline.failure);
     bzx_byte_buffer_deinit(&temporary);

@@ -7,6 +7,7 @@
 import argparse
 import concurrent.futures
 import contextlib
+import itertools
 import os
 import select
 import signal
@@ -91,6 +92,27 @@ def case_same_state_file(scene):
     same("the keys and files", (ask(server, ("DBSIZE",)), os.listdir(scene.folder)), ([3], ["lines"]))
     same("the status of the slower run", run_through_proxy(scene, server, (*words, "--replace"), create_state), 1)
     same("the state", state.read_text(), "of another run")
+
+
+def case_lost_temporary_key(scene):
+    """Eviction or another import deletes a half-built collection, whose rest must not replace the old value."""
+    def on_request(_, request):
+        if command in request and next(requests) == 1:
+            ask(server, ("DEL", "key.blitzdb-tmp"))
+
+    source, server = scene.blitzdb(), scene.blitzdb()
+    words = ("restore", "-i", "dump", "--replace", "--connect-timeout", TIMEOUT_S, "-s")
+    for command, *before in (b"RPUSH",), (b"SADD",), (b"ZADD", 1), (b"HSET", None), (b"XADD", "*", "field"):
+        elements = [[word or i for word in before] + ["%600000d" % i] for i in range(4)]
+        ask(source, ("FLUSHALL",), *[(command, "key", *element) for element in elements])
+        scene.run("dump", "-s", source.socket, "-o", "dump")
+        ask(server, ("SET", "key", "old"))
+        requests = itertools.count()
+        same("the status", run_through_proxy(scene, server, (*words, "proxy"), on_request), 3)
+        same("the target", ask(server, ("DBSIZE",), ("GET", "key")), [1, b"old"])
+    ask(server, ("ACL", "SETUSER", "default", "-xlen"))
+    scene.run(*words, server.socket)
+    same("the type for a user who may not ask for the length", ask(server, ("TYPE", "key")), [b"stream"])
 
 
 def case_new_group(scene):
