@@ -76,7 +76,8 @@ blitzdb_status bzs_instance_close(struct bzs_instance *instance) {
     bzs_network_join(&instance->network);
     bzs_server_end_threads(instance->server);
     bzs_network_close(&instance->network);
+    const blitzdb_status group_status = instance->server->group_status;
     blitzdb_status status = bzs_server_destroy(instance->server);
     *instance = (struct bzs_instance){0};
-    return status;
+    return status != BLITZDB_OK ? status : group_status;
 }

@@ -137,6 +137,12 @@ struct bzs_member *bzs_member_open(const struct bzs_member_setup *setup, blitzdb
     return NULL;
 }
 
+bool bzs_member_sync(struct bzs_member *member) {
+    if (member->conversion == NULL) /* A conversion syncs the log at each of its steps. */
+        bzs_persist_now(member);
+    return !member->has_failed;
+}
+
 void bzs_member_close(struct bzs_member *member) {
     if (member == NULL)
         return;

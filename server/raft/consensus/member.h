@@ -42,6 +42,12 @@ struct bzs_member;
  * failure.
  */
 struct bzs_member *bzs_member_open(const struct bzs_member_setup *setup, blitzdb_error *error);
+/**
+ * Syncs the Raft log after the last tick, because a member serves committed entries before it has synced its
+ * own copy. ::BZS_WORK_LOG must not be running. Returns false if the member has failed; a full disk is no
+ * failure.
+ */
+bool bzs_member_sync(struct bzs_member *member);
 /** Closes the member without writing anything. No call of bzs_member_work() may be running. */
 void bzs_member_close(struct bzs_member *member);
 

@@ -27,16 +27,19 @@ static void note_result(struct bzs_member *member, int error) {
     member->view.lacks_space = lacks_space;
 }
 
-void bzs_persist_now(struct bzs_member *member) {
-    note_result(member, bzs_raft_log_flush(member->log));
-}
-
 static void end_flush(struct bzs_member *member) {
     if (!bzs_raft_log_is_hard_state_synced(member->log))
         member->hard_state_sync_ms = member->now_ms - member->disk.began_ms;
     bzs_slow_disk_end_flush(member);
     note_result(member, bzs_raft_log_end_flush(member->log));
     bzs_raft_send_held_votes(member);
+}
+
+void bzs_persist_now(struct bzs_member *member) {
+    if (bzs_member_collect_work(member, BZS_WORK_LOG))
+        end_flush(member);
+    if (!member->has_failed)
+        note_result(member, bzs_raft_log_flush(member->log));
 }
 
 void bzs_persist_collect(struct bzs_member *member) {

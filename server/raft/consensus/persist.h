@@ -18,7 +18,7 @@
 
 #include "raft/consensus/member_state.h"
 
-/** Flushes the log on the calling thread. This is for a member that is being opened. */
+/** Flushes the log on the calling thread. This is for a member that is being opened or stopped. */
 void bzs_persist_now(struct bzs_member *member);
 /** Handles the end of a flush, and tells libraft which entries are synced. */
 void bzs_persist_collect(struct bzs_member *member);

@@ -230,6 +230,11 @@ static void fail(struct bzs_group_thread *group) {
         continue;
 }
 
+static bool sync_log(struct bzs_group_thread *group) {
+    (void)bzs_job_pool_wait(group->context.jobs, BZS_JOB_RAFT_LOG, -1);
+    return bzs_member_sync(group->member);
+}
+
 static void *run(void *argument) {
     struct bzs_group_thread *group = argument;
     (void)pthread_setname_np(pthread_self(), "blitzdb-group");
@@ -250,7 +255,7 @@ static void *run(void *argument) {
             due_ms = BZS_BATCHING_DELAY_MS;
     }
     signal_flag(group, &group->is_over);
-    if (due_ms < 0)
+    if (due_ms < 0 || !sync_log(group))
         fail(group);
     return NULL;
 }

@@ -6,6 +6,8 @@
 
 import argparse
 import contextlib
+import os
+import pathlib
 import select
 import subprocess
 import sys
@@ -17,6 +19,7 @@ from server_process import TIMEOUT_S  # noqa: E402
 from wire import encode, expect  # noqa: E402
 
 ELECTION_MS = 1000
+LAST_VALUE = b"the last value"
 
 
 def gated_group(options):
@@ -75,6 +78,36 @@ def a_leader_whose_sync_hangs_hands_over(options):
         group.digest()
 
 
+def stop_with_an_unsynced_write(group, follower, verdicts):
+    """Stops a follower that has served a write whose sync has not begun. Returns its exit status."""
+    leader = group.leader()
+    with follower.syncs_held(), contextlib.closing(follower.client()) as reader:
+        leader.ask("SET", "key", "old")
+        await_sync(follower)
+        leader.ask("SET", "key", LAST_VALUE)
+        reader.ask("READONLY")
+        until(lambda: reader.ask("GET", "key") == LAST_VALUE, "the follower serves the write")
+        follower.process.terminate()
+        until(lambda: int(leader.peers()[follower.address]["silent_ms"]) > ELECTION_MS, "its heartbeats end")
+        os.write(follower.pipes["verdicts"], verdicts)
+        return follower.wait()
+
+
+def an_orderly_stop_syncs_the_log(options):
+    with gated_group(options) as group:
+        follower = group.followers()[0]
+        expect(stop_with_an_unsynced_write(group, follower, b"y" * 16) == 0, "the follower stops in order")
+        files = [path for path in pathlib.Path(follower.data).rglob("*") if path.is_file()]
+        expect(any(LAST_VALUE in path.read_bytes() for path in files), "its files have the write")
+
+
+def a_sync_that_fails_during_a_stop_is_reported(options):
+    with gated_group(options) as group:
+        follower = group.followers()[0]
+        expect(stop_with_an_unsynced_write(group, follower, b"ye") > 0, "the exit status reports the failure")
+        expect("writing the Raft log" in follower.said(), "the log names the failure")
+
+
 def large_messages_keep_their_order(options):
     """A job delivers the large messages, and the Raft thread the small ones."""
     with gated_group(options) as group, contextlib.closing(group.followers()[0].client()) as subscriber:
@@ -88,7 +121,8 @@ def large_messages_keep_their_order(options):
             expect(subscriber.read()[2] == message, "message %d arrives in its place" % index)
 
 
-CASES = [followers_answer_heartbeats_during_a_sync, a_leader_whose_sync_hangs_hands_over, large_messages_keep_their_order]
+CASES = [followers_answer_heartbeats_during_a_sync, a_leader_whose_sync_hangs_hands_over, an_orderly_stop_syncs_the_log,
+         a_sync_that_fails_during_a_stop_is_reported, large_messages_keep_their_order]
 
 
 def main():
