@@ -232,9 +232,10 @@ typedef struct blitzdb_combine_options {
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in all sources for a union, in the smallest for an intersection, in the first for a difference.
- * If the target of a union or difference is also a source with weight 1 that is much larger than the others,
- * the time is linear only in the others. The log then receives only the changed members, or the whole result
- * if they exceed 256 KiB.
+ * A large target is changed in place if it is a source of a union, or the first source of a difference, and
+ * the other sources are much smaller. It must have weight 1 and the type of the result, and the options must
+ * have neither a limit nor ::BLITZDB_AGGREGATE_COUNT. The time is then linear only in the other sources. The
+ * log receives only the changed members, or the whole result if they exceed 256 KiB.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_combine(blitzdb *db, size_t count,
