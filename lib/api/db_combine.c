@@ -293,23 +293,19 @@ static bool is_target(const struct combining *job, const struct source *source) 
 }
 
 /**
- * Makes the result a copy of `base`. Returns CONDITION_FAILED, with an empty result, if that is not possible.
+ * Makes the result a copy of `base`.
  *
  * The copy shares its pages only if it will replace `base`. A snapshot stores each key in full, so a database
  * with many keys that share pages would need far more memory after a restart than its limit allows.
  */
 static blitzdb_status copy_base(struct combining *job, const struct source *base) {
-    const struct bzd_value empty = *job->result;
     blitzdb_status status = BLITZDB_OK;
     for (unsigned i = 0; i < BZD_TREES_MAX; i++)
         job->result->trees[i].root = base->value->trees[i].root;
     bzd_value_retain(job->result);
-    for (unsigned i = 0; i < BZD_TREES_MAX && !is_target(job, base) && status == BLITZDB_OK; i++)
-        status = bzd_tree_own_all(&job->result->trees[i]);
-    if (status != BLITZDB_OK) {
-        bzd_value_release(job->result);
-        *job->result = empty;
-    }
+    /* The name index comes first, because it holds the addresses of the other tree's blobs. */
+    for (unsigned i = BZD_TREES_MAX; i > 0 && !is_target(job, base) && status == BLITZDB_OK; i--)
+        status = bzd_tree_unshare_all(&job->result->trees[i - 1]);
     return status;
 }
 
@@ -351,9 +347,8 @@ static int sift_sources(struct combining *job) {
 static int compute(struct combining *job) {
     const bool is_union = job->options.kind == BLITZDB_UNION;
     const struct source *base = is_union ? largest_source(job) : job->sources;
-    const blitzdb_status copied = is_close_to(job, base) ? copy_base(job, base) : BLITZDB_CONDITION_FAILED;
-    if (copied != BLITZDB_CONDITION_FAILED)
-        return copied == BLITZDB_OK ? edit_copy(job, base) : copied;
+    if (is_close_to(job, base))
+        return copy_base(job, base) == BLITZDB_OK ? edit_copy(job, base) : BLITZDB_NO_MEMORY;
     job->members.expected_count = is_union ? bzd_value_count(base->value) : 0;
     const int answer = is_union ? show_sources(job, NULL, unite) : sift_sources(job);
     bzd_members_deinit(&job->table);

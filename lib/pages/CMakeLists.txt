@@ -14,4 +14,5 @@ target_sources(
             tree_check.c
             tree_common.c
             tree_defrag.c
-            tree_load.c)
+            tree_load.c
+            tree_unshare.c)

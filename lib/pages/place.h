@@ -33,7 +33,7 @@ struct bzd_shape {
     uint64_t (*key)(const struct bzd_heap *heap, struct bzd_slice item); /**< NULL if items have no keys */
     /** Returns 0 for an item without a deadline. It is NULL if no item has one. */
     int64_t (*deadline)(struct bzd_slice item);
-    /** bzd_tree_defrag() calls this function after it has moved an item that is in a blob. It may be NULL. */
+    /** This function is called when an item that is in a blob gets a new address. It may be NULL. */
     void (*blob_moved)(const struct bzd_tree *tree, uintptr_t old_address, struct bzd_slice item);
 };
 

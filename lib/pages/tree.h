@@ -18,10 +18,10 @@
  */
 blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place);
 /**
- * Copies all shared pages and nodes. Blobs stay shared, so it gives up with CONDITION_FAILED if they take
- * more than a sixteenth of the tree's memory. It may return NO_MEMORY.
+ * Copies the pages, nodes and blobs of a tree that shares its root. The tree must have no aliases.
+ * Any tree that `blob_moved` writes to must be unshared first. It may return NO_MEMORY.
  */
-blitzdb_status bzd_tree_own_all(struct bzd_tree *tree);
+blitzdb_status bzd_tree_unshare_all(struct bzd_tree *tree);
 
 /**
  * Inserts an item before a place or, in a hashed tree, into the place's page. It may return NO_MEMORY, or

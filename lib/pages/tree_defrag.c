@@ -1,6 +1,5 @@
 /**
  * Defragments a tree, by moving its blocks out of the regions that their arena wants to return to the system.
- * Ending the sharing of a tree is a similar pass over its pages.
  */
 #include "pages/tree.h"
 #include "pages/tree_balance.h"
@@ -71,33 +70,13 @@ static size_t move_blobs(const struct bzd_tree *tree, struct bzd_page *page) {
     return bytes;
 }
 
-/** Sets the place to the item at `*rank`, and advances `*rank` to the following page. */
-static void enter_next_page(struct bzd_place *place, const struct bzd_tree *tree, uint64_t *rank) {
-    bzd_place_at_rank(place, tree, *rank);
-    *rank += bzd_page_is_intset(place->page) ? place->page->head.size - *rank
-                                             : place->page->head.count - place->index;
-}
-
-blitzdb_status bzd_tree_own_all(struct bzd_tree *tree) {
-    enum { BLOB_SHARE = 16 };
-    const struct bzd_heap *heap = tree->home.heap;
-    const uint64_t blob_bytes_max = bzd_tree_bytes(heap, tree->root) / BLOB_SHARE;
-    blitzdb_status status = BLITZDB_OK;
-    for (uint64_t rank = 0, blob_bytes = 0;
-         status == BLITZDB_OK && rank < bzd_tree_count(heap, tree->root);) {
-        struct bzd_place place;
-        enter_next_page(&place, tree, &rank);
-        blob_bytes += bzd_page_bytes(place.page) - place.page->block_size;
-        status = blob_bytes > blob_bytes_max ? BLITZDB_CONDITION_FAILED : bzd_tree_own(tree, &place);
-    }
-    return status;
-}
-
 size_t bzd_tree_defrag(struct bzd_tree *tree, uint64_t *rank) {
     struct bzd_heap *heap = tree->home.heap;
     struct bzd_place place;
     size_t bytes = 0;
-    enter_next_page(&place, tree, rank);
+    bzd_place_at_rank(&place, tree, *rank);
+    *rank +=
+        bzd_page_is_intset(place.page) ? place.page->head.size - *rank : place.page->head.count - place.index;
     for (unsigned level = 0; level <= place.depth; level++) {
         bzd_ref *link = bzd_tree_link(tree, &place, level);
         if (bzd_head_is_shared(bzd_heap_head(heap, *link)))

@@ -220,7 +220,8 @@ blitzdb_status bzd_name_index_prepare_insert(struct bzd_tree *trees, const struc
 
 /*
  * This writes to a page of the index even if that page is shared. That is safe, because another set that
- * could still read the page would also own the blob, and a shared blob does not move.
+ * could still read the page would also own the blob. Defragmentation moves no shared blob, and
+ * bzd_tree_unshare_all() copies one only after the index has been unshared.
  */
 void bzd_name_index_blob_moved(const struct bzd_tree *trees, uintptr_t old_address, struct bzd_slice item) {
     const struct bzd_slice name = member_of(item).name;

@@ -278,3 +278,56 @@ Test(delta, shares_no_memory_between_keys) {
         cr_assert_eq(sum_of(&keys[2]), sum_of(keys));
     }
 }
+
+enum { LONG_SIZE = 300 };
+
+static const char *long_name(char filler, unsigned number) {
+    static char name[LONG_SIZE];
+    memset(name, filler, sizeof name);
+    return memcpy(name, &number, sizeof number);
+}
+
+static void add_long_names(char filler, unsigned count) {
+    for (unsigned i = 0; i < count; i++)
+        OK(blitzdb_sorted_set_add(db, T("large"), long_name(filler, i), LONG_SIZE, i % 7));
+    options.type = SORTED;
+}
+
+static void expect_long_names(const char *key, unsigned count) {
+    for (unsigned i = 0; i < count; i++) {
+        double score;
+        OK(blitzdb_sorted_set_score(db, T(key), long_name('a', i), LONG_SIZE, &score));
+        cr_assert_eq(score, i % 7);
+    }
+}
+
+/* The name index of each key must refer to that key's own copies of the names. */
+Test(delta, keeps_long_names_when_the_other_key_is_freed) {
+    for (unsigned i = 0; i < 2; i++) {
+        OK(blitzdb_flush_all(db));
+        add_long_names('a', LARGE_COUNT);
+        OK(store(PLAIN, &keys[2], 0));
+        OK(del_text(db, i == 0 ? "large" : "target"));
+        OK(blitzdb_pump(db, NULL));
+        add_long_names('b', 2 * LARGE_COUNT); /* These names reuse the freed memory. */
+        expect_long_names(i == 0 ? "target" : "large", LARGE_COUNT);
+    }
+}
+
+Test(delta, keeps_long_names_if_memory_runs_out) {
+    enum { COUNT = 10 * LARGE_COUNT };
+    add_long_names('a', COUNT);
+    unsigned refusals = 0;
+    for (blitzdb_status status; (status = store(PLAIN, &keys[2], refusals + 1)) != BLITZDB_OK; refusals++) {
+        cr_assert_eq(status, BLITZDB_NO_MEMORY);
+        cr_assert_eq(exists_text(db, "target"), BLITZDB_NOT_FOUND);
+    }
+    cr_assert_gt(refusals, 2);
+    expect_long_names("large", COUNT);
+    expect_long_names("target", COUNT);
+    OK(del_text(db, "large"));
+    OK(del_text(db, "target"));
+    for (unsigned i = 0; i < COUNT && entry_bytes() > 0; i++)
+        OK(blitzdb_pump(db, NULL));
+    cr_assert_eq(entry_bytes(), 0);
+}
