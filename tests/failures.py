@@ -18,6 +18,9 @@ from pathlib import Path
 FINDING = re.compile(r"^SUMMARY: \w+Sanitizer|runtime error:|Assertion .* failed|^\[FAIL\]")
 SEED = re.compile(r"(?i)seed[ =:]+\d")
 FRAME = re.compile(r'^File "(?:.*/)?tests/(.*)", line (\d+), in (.*)')
+# One of the two accesses of a data race, with the top of its stack. The summary line names only the first.
+ACCESS = re.compile(r"(?im)^ *((?:previous )?(?:atomic )?(?:read|write)) of size .*\n((?: *#\d+ .*\n){1,5})")
+NATIVE_FRAME = re.compile(r"#\d+ (\S+) (?:\S*/)?(\S+)")
 LINE_SIZE_MAX = 300
 
 
@@ -41,6 +44,12 @@ def failed_tests(preset: str) -> Iterator[tuple[str, str, str]]:
         yield name, f"{preset}: {name} {outcome}", (test.findtext("system-out") or "").rstrip()
 
 
+def racing_accesses(output: str) -> Iterator[str]:
+    """Yields one line for each access of the first data race."""
+    for kind, stack in ACCESS.findall(output)[:2]:
+        yield f"{kind} in " + " < ".join(" ".join(frame) for frame in NATIVE_FRAME.findall(stack))
+
+
 def essentials(output: str) -> list[str]:
     """Returns the first finding of a checker, the last seed, the calls of a Python traceback, and the last lines."""
     lines = [line.strip() for line in output.splitlines() if line.strip(" ^~")]
@@ -49,11 +58,11 @@ def essentials(output: str) -> list[str]:
     frames = [f"{Path(frame[1]).name}:{frame[2]}" for frame in map(FRAME.match, lines) if frame]
     calls = ["at " + " > ".join(frames[-8:])] if frames else []
     last = lines[-2:] if frames else lines[-3:]
-    return list(dict.fromkeys([*findings[:1], *seeds[-1:], *calls, *last]))
+    return list(dict.fromkeys([*findings[:1], *racing_accesses(output), *seeds[-1:], *calls, *last]))
 
 
 def print_digest(preset: str) -> None:
-    """Prints at most six lines for each failed test."""
+    """Prints at most eight lines for each failed test."""
     for _, heading, output in failed_tests(preset):
         print(heading)
         for line in essentials(output):
