@@ -51,7 +51,7 @@ static bool is_same_key(const struct bzd_tracked_key *tracked, const struct bzd_
 }
 
 static bool has_hash_table(const struct bzd_optimistic *optimistic) {
-    return optimistic->room_used == SIZE_MAX;
+    return optimistic->blocks != NULL;
 }
 
 static struct bzd_tracked_key *find(const struct bzd_optimistic *optimistic, const struct bzd_spot *spot,
@@ -65,34 +65,43 @@ static struct bzd_tracked_key *find(const struct bzd_optimistic *optimistic, con
     return tracked;
 }
 
-/**
- * Creates a tracked key in the transaction's preallocated `room`, or else on the heap. Returns NULL if there
- * is no memory.
- */
-static struct bzd_tracked_key *create(struct bzd_optimistic *optimistic, const blitzdb_env *env,
-                                      const struct bzd_spot *spot, struct bzd_slice key) {
-    struct bzd_tracked_key *tracked;
-    const size_t alignment = _Alignof(struct bzd_tracked_key);
-    const size_t size = (sizeof *tracked + key.size + alignment - 1) & ~(alignment - 1);
-    if (!has_hash_table(optimistic) && size <= BZD_OPTIMISTIC_ROOM_BYTES - optimistic->room_used) {
-        tracked = (void *)(optimistic->room + optimistic->room_used);
-        optimistic->room_used += size;
-        bzd_tracked_key_init(tracked, env, spot, key);
-        return tracked;
-    }
-    for (tracked = optimistic->keys; !has_hash_table(optimistic) && tracked != NULL; tracked = tracked->next)
+/** Memory for tracked keys, which are all freed together at the end of the transaction. */
+struct bzd_key_block {
+    struct bzd_key_block *next;
+    _Alignas(struct bzd_tracked_key) uint8_t bytes[];
+};
+
+/** Allocates a block with `size` bytes for one key, followed by new `room`. Returns the former, or NULL. */
+static void *add_block(struct bzd_optimistic *optimistic, const blitzdb_env *env, size_t size) {
+    for (struct bzd_tracked_key *tracked = optimistic->keys; !has_hash_table(optimistic) && tracked != NULL;
+         tracked = tracked->next)
         if (tracked->name.link == NULL &&
             bzd_watchers_add(&optimistic->names, env, &tracked->name) != BLITZDB_OK)
             return NULL;
-    optimistic->room_used = SIZE_MAX;
-    tracked = bzd_alloc(env, size);
-    if (tracked == NULL)
+    struct bzd_key_block *block = bzd_alloc(env, sizeof *block + size + BZD_OPTIMISTIC_ROOM_BYTES);
+    if (block == NULL)
+        return NULL;
+    block->next = optimistic->blocks;
+    optimistic->blocks = block;
+    optimistic->room = block->bytes + size;
+    optimistic->room_used = 0;
+    return block->bytes;
+}
+
+/** Creates a tracked key. Returns NULL if there is no memory. */
+static struct bzd_tracked_key *create(struct bzd_optimistic *optimistic, const blitzdb_env *env,
+                                      const struct bzd_spot *spot, struct bzd_slice key) {
+    struct bzd_tracked_key *tracked = (void *)(optimistic->room + optimistic->room_used);
+    const size_t alignment = _Alignof(struct bzd_tracked_key);
+    const size_t size = (sizeof *tracked + key.size + alignment - 1) & ~(alignment - 1);
+    if (size <= BZD_OPTIMISTIC_ROOM_BYTES - optimistic->room_used)
+        optimistic->room_used += size;
+    else if ((tracked = add_block(optimistic, env, size)) == NULL)
         return NULL;
     bzd_tracked_key_init(tracked, env, spot, key);
-    if (bzd_watchers_add(&optimistic->names, env, &tracked->name) == BLITZDB_OK)
-        return tracked;
-    bzd_free(env, tracked);
-    return NULL;
+    if (has_hash_table(optimistic) && bzd_watchers_add(&optimistic->names, env, &tracked->name) != BLITZDB_OK)
+        return NULL;
+    return tracked;
 }
 
 /** Returns the tracked key for a key, or NULL if there is no memory. A key that is new starts out in use. */
@@ -381,10 +390,9 @@ static void become_ordinary(struct bzd_section *section) {
     struct bzd_optimistic *optimistic = section->optimistic;
     const blitzdb_env *env = &section->core->env;
     unmute(section);
-    for (struct bzd_tracked_key *tracked = optimistic->keys, *next; tracked != NULL; tracked = next) {
+    for (struct bzd_tracked_key *tracked = optimistic->keys; tracked != NULL; tracked = tracked->next) {
         struct bzd_shard *shard = tracked->spot.shard;
         bool is_final = tracked->is_in_use && bzd_tracked_key_is_changed(tracked);
-        next = tracked->next;
         if (tracked->watch.link != NULL)
             bzd_shard_unwatch(shard, env, &tracked->watch);
         if (is_final)
@@ -398,8 +406,10 @@ static void become_ordinary(struct bzd_section *section) {
             bzd_shard_count_write(shard);
         if (tracked->has_other || tracked->edits.data != NULL || tracked->undo != NULL)
             bzd_tracked_key_deinit(tracked);
-        if ((uintptr_t)tracked - (uintptr_t)optimistic->room >= BZD_OPTIMISTIC_ROOM_BYTES)
-            bzd_free(env, tracked);
+    }
+    for (struct bzd_key_block *block = optimistic->blocks, *next; block != NULL; block = next) {
+        next = block->next;
+        bzd_free(env, block);
     }
     bzd_free(env, optimistic->names);
     section->optimistic = NULL;

@@ -19,6 +19,7 @@
 #include "store/tracked_key.h"
 #include "write/section.h"
 
+struct bzd_key_block;
 struct bzd_parts_log;
 
 /** The bytes for tracked keys that are allocated together with a transaction. */
@@ -27,10 +28,12 @@ enum { BZD_OPTIMISTIC_ROOM_BYTES = 6144 };
 struct bzd_optimistic {
     struct bzd_tracked_key *keys;   /**< all keys that the transaction has added */
     struct bzd_tracked_key *in_use; /**< the keys that the transaction has used since the last pause */
-    /** A hash table of its keys. It is needed only when `room` is full; until then, `keys` is searched. */
+    /** A hash table of its keys. It is used only if there are `blocks`; until then, `keys` is searched. */
     struct bzd_watchers *names;
-    uint8_t *room;      /**< ::BZD_OPTIMISTIC_ROOM_BYTES for its first keys, which are not freed one by one */
-    size_t room_used;   /**< SIZE_MAX once `names` has all keys */
+    /** The blocks for the keys that do not fit into the first ::BZD_OPTIMISTIC_ROOM_BYTES. */
+    struct bzd_key_block *blocks;
+    uint8_t *room; /**< ::BZD_OPTIMISTIC_ROOM_BYTES for the next keys */
+    size_t room_used;
     uint64_t hash_bits; /**< a Bloom filter of its keys; each sets bit (hash mod 64) */
     /** The transaction may wait for shards from this index on without breaking the lock order. */
     uint32_t locked_end;

@@ -195,7 +195,6 @@ Test(optimistic, outlives_what_does_not_concern_it) {
     OK(exists_text(db, "written"));
 }
 
-/* Every kind of change to a key that the transaction has read causes a conflict. */
 /* The first keys are in the transaction's own room and the others in a hash table. */
 Test(optimistic, finds_each_of_many_keys_again) {
     enum { COUNT = 60 };
@@ -220,6 +219,37 @@ Test(optimistic, finds_each_of_many_keys_again) {
     }
 }
 
+/* Allocations are refused until a key is added. The longest keys are larger than a whole block of keys. */
+Test(optimistic, adds_keys_again_after_a_refusal) {
+    enum { COUNT = 100 };
+    static const char name[COUNT * COUNT];
+    unsigned refusals = 0;
+    OK(begin());
+    for (size_t i = 0; i < 2 * (size_t)COUNT; i++) {
+        const blitzdb_key key = {name, (i % COUNT) * (i % COUNT), 0};
+        for (struct mem_env_fault fault = {.call = MEM_CALL_ANY_MEMORY, .nth = 1, .error = ENOMEM};;
+             fault.nth++) {
+            mem_env_fail(disk, &fault);
+            const blitzdb_status status = blitzdb_section_add_keys(section, &key, 1);
+            mem_env_disarm(disk);
+            if (status == BLITZDB_OK)
+                break;
+            cr_assert_eq(status, BLITZDB_NO_MEMORY);
+            refusals++;
+        }
+        int64_t number;
+        OK(blitzdb_increment(inside, key.data, key.size, 1, &number));
+        cr_assert_eq((size_t)number, 1 + i / COUNT);
+        if (i == COUNT)
+            OK(blitzdb_section_pause(section));
+    }
+    cr_assert_gt(refusals, COUNT / 4);
+    OK(blitzdb_section_rollback(section));
+    for (size_t i = 0; i < COUNT; i++)
+        cr_assert_eq(blitzdb_exists(db, name, i * i), BLITZDB_NOT_FOUND);
+}
+
+/* Every kind of change to a key that the transaction has read causes a conflict. */
 Test(optimistic, loses_to_every_change) {
     for (unsigned way = 0; way < 7; way++) {
         OK(blitzdb_flush_all(db));
