@@ -17,6 +17,12 @@
 
 enum { WRITE_BYTES = 64 }; /* the memory charged for a write, in addition to its arguments */
 
+/*
+ * A script begins with at most this many of its declared keys, which is enough to lock nearly all shards in
+ * order. Each command adds its own keys, so adding the others first would only make the first pause longer.
+ */
+enum { FIRST_KEYS_MAX = 1024 };
+
 /* ---- A script ---- */
 
 static struct bzs_slice last_error_of(const struct bzs_execution_script *script) {
@@ -95,6 +101,7 @@ struct bzs_execution *bzs_execution_begin(struct bzs_call *call, unsigned flags)
     if (execution->queue == NULL) {
         struct bzs_scope scope;
         bzs_scope_of_call(&scope, call);
+        scope.count = scope.count < FIRST_KEYS_MAX ? scope.count : FIRST_KEYS_MAX;
         bool is_open = bzs_execution_begin_section(execution, &scope, execution->script.flags);
         bzs_scope_deinit(&scope);
         if (!is_open)

@@ -224,6 +224,19 @@ def claims(stage):
     same((runner.read(), sorted(writer.read() for writer in writers)), (b"as", [3, 4]))
 
 
+def many_declared_keys(stage):
+    """The last of thousands of declared keys are tracked only once the script uses them."""
+    text = "c('append', 'used', 's') hold('used') return c('mget', 'used', 'later')"
+    runner = start(stage.client(), script(text, *range(3000), "used", "later"))
+    await_offloaded(stage)
+    stage.run("CONFIG SET lua-time-limit 1")
+    wait_until(lambda: code(stage.run("SET used a")) == "BUSY", "the key is claimed")
+    same(stage.run("SET later b"), b"OK")
+    stage.run("CONFIG SET lua-time-limit 0")
+    release(stage)
+    same(runner.read(), [b"as", b"b"])
+
+
 def cannot_pause(stage):
     stage.run("CONFIG SET lua-time-limit 1")
     answers = transaction(stage.own, ["UNWATCH"], script("while true do end"), ["INCR", "n"])
@@ -382,7 +395,8 @@ def one_clock(stage):
 
 
 EVERYWHERE = [effects_once, unseen_until_its_end, tracked_and_served, in_transactions, watched_to_the_end, killed,
-              claims, paused, gone_meanwhile, crossing, hot_key, crash, publishes_what_is_current, served_in_order_of_writes]
+              claims, paused, gone_meanwhile, crossing, hot_key, crash, publishes_what_is_current, served_in_order_of_writes,
+              many_declared_keys]
 IN_ONE_THREAD = [refusals, error_statistics, own_session, memory_limit, bounded, cannot_pause, answered_after_sync, shutdown,
                  shutdown_after_flush, snapshot_at_shutdown_after_flush, ends_while_fields_expire, one_clock]
 
