@@ -68,7 +68,7 @@ static void stop_by_signal(struct supervisor *supervisor, unsigned number) {
     enum bzs_final_snapshot how = (flags & BZS_SHUTDOWN_NOSAVE) != 0 ? BZS_FINAL_SNAPSHOT_NEVER
                                   : (flags & BZS_SHUTDOWN_SAVE) != 0 ? BZS_FINAL_SNAPSHOT_ALWAYS
                                                                      : BZS_FINAL_SNAPSHOT_DEFAULT;
-    if (bzs_server_prepare_stop(server, how) || (flags & BZS_SHUTDOWN_FORCE) != 0) {
+    if (bzs_server_prepare_stop(server, how, (flags & BZS_SHUTDOWN_FORCE) != 0)) {
         bzs_server_stop(server);
         return;
     }

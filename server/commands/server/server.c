@@ -178,7 +178,7 @@ static void run_shutdown(struct bzs_call *call) {
                                   : options.save  ? BZS_FINAL_SNAPSHOT_ALWAYS
                                                   : BZS_FINAL_SNAPSHOT_DEFAULT;
     const bool stops_later = bzs_server_stop_member(call->server);
-    if (!stops_later && !bzs_server_prepare_stop(call->server, how) && !options.force) {
+    if (!stops_later && !bzs_server_prepare_stop(call->server, how, options.force)) {
         bzs_reply_error(call->reply, "ERR Errors trying to SHUTDOWN. Check logs.");
         return;
     }

@@ -360,7 +360,7 @@ bool bzs_server_relies_on_snapshots(const struct bzs_server *server) {
     return config->dir != NULL && !config->appendonly && bzs_config_save_points(config, points) > 0;
 }
 
-bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how) {
+bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how, bool is_forced) {
     if (server->group != NULL) { /* The Raft log already has every write. */
         bzs_replication_prepare_stop(server);
         return true;
@@ -371,15 +371,19 @@ bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot 
                  (how == BZS_FINAL_SNAPSHOT_ALWAYS || (how == BZS_FINAL_SNAPSHOT_DEFAULT && has_save_points));
     if (how == BZS_FINAL_SNAPSHOT_ALWAYS && config->dir == NULL)
         bzs_say(server->messages, BZS_WARNING, "the data is not saved, because 'dir' is not set");
-    /*
-     * Without a WAL, the writes between this snapshot and the end of the workers would be lost. If the
-     * snapshot fails and the stop is forced, the second attempt decides the exit status.
-     */
-    atomic_store(&server->saves_at_end, saves && !config->appendonly);
     server->final_snapshots++;
     const bool has_failed = saves && bzs_keeper_snapshot_next(&server->keeper) != BLITZDB_OK;
     server->final_snapshots--;
-    return !has_failed;
+    if (has_failed && !is_forced)
+        return false;
+    /*
+     * Without a WAL, the writes between this snapshot and the end of the workers would be lost. If the
+     * snapshot fails and the stop is forced, the second attempt decides the exit status. Another request to
+     * stop never clears the flag.
+     */
+    if (saves && !config->appendonly)
+        atomic_store(&server->saves_at_end, true);
+    return true;
 }
 
 bool bzs_server_stop_member(struct bzs_server *server) {

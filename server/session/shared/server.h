@@ -37,10 +37,11 @@ void bzs_server_refresh_sessions(struct bzs_server *server);
 bool bzs_server_relies_on_snapshots(const struct bzs_server *server);
 
 /**
- * Writes the final snapshot if one is needed, while clients are still served. Returns false if that failed;
- * the server should then keep running so that no data is lost. A Raft leader transfers leadership instead.
+ * Writes the final snapshot if one is needed, while clients are still served. Returns false if that failed
+ * and the stop is not forced; the server should then keep running so that no data is lost. A Raft leader
+ * transfers leadership instead.
  */
-bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how);
+bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how, bool is_forced);
 
 /**
  * Has the job pool prepare and begin the stop of a member of a Raft group, so that the calling worker can

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""What a backup script sees while a snapshot is written, and what FLUSHALL leaves on disk.
+"""What a backup script sees while a snapshot is written, and what FLUSHALL and a stop leave on disk.
 
 save_status.py --server PROGRAM --gate LIBRARY [--scripts 0|1] [--group 0|1] [CASE ...]
 """
@@ -12,7 +12,7 @@ from durability_cases import GatedServer
 from gated_member import gated_member
 from group_process import Group, ask_all, until
 from server_process import ServerProcess, stopped_at_end
-from wire import Client, Failure, encode, expect
+from wire import Client, Failure, encode, expect, receive_rest
 
 SAVING, REWRITING, SCHEDULED = "rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled"
 COMMANDS = (("BGSAVE", SAVING, "rdb_saves"), ("BGREWRITEAOF", REWRITING, "aof_rewrites"))
@@ -187,6 +187,23 @@ def flushall_cannot_save(options):
         same(fields(client, "rdb_last_bgsave_status"), ["err"])
 
 
+def overlapping_stops(options):
+    """A stop that saves keeps the writes during its snapshot, even if another stop would not have saved."""
+    settings = ("--appendonly", "no", "--save", "", "--shutdown-on-sigterm", "save")
+    with stopped_at_end(GatedServer(options.server, options.gate, "no", *settings)) as server:
+        client, other = Client(server), Client(server)
+        server.shut()
+        server.process.terminate()
+        await_stalled_snapshot(server)
+        same(client.ask("SET", "late", 1), b"OK")
+        send(other, ["SHUTDOWN"])
+        same(receive_rest(client.connection), b"")
+        server.open()
+        same(server.wait(), 0)
+        server.start()
+        same(Client(server).ask("GET", "late"), b"1")
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True)
@@ -196,7 +213,8 @@ def main():
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
     cases = [polling, transactions, scheduling, periodic_work, failures, flushall_saves, flushall_during_a_snapshot,
-             flushall_cannot_save] + [polling_in_a_group] * options.group
+             flushall_cannot_save, overlapping_stops]
+    cases += [polling_in_a_group] * options.group
     for case in cases:
         if not options.cases or case.__name__ in options.cases:
             print(case.__name__, flush=True)
