@@ -63,6 +63,8 @@ static void stop_by_signal(struct supervisor *supervisor, unsigned number) {
     struct bzs_server *server = supervisor->server;
     set_interruptible(true);
     bzs_say(server->messages, BZS_NOTICE, "signal %u: stopping", number);
+    if (server->stopping) /* An earlier request has already decided whether to save. */
+        return;
     bzs_service_tell(&supervisor->service, "STATUS=saving the data before stopping");
     int64_t flags = number == SIGINT ? server->config->on_sigint : server->config->on_sigterm;
     enum bzs_final_snapshot how = (flags & BZS_SHUTDOWN_NOSAVE) != 0 ? BZS_FINAL_SNAPSHOT_NEVER

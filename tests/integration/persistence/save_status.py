@@ -204,6 +204,22 @@ def overlapping_stops(options):
         same(Client(server).ask("GET", "late"), b"1")
 
 
+def signal_after_shutdown_nosave(options):
+    with stopped_at_end(ServerProcess(options.server, "--dir", "DATA", *SNAPSHOTS_ONLY)) as server:
+        slow, idle, admin = Client(server), Client(server), Client(server)
+        same(idle.ask("SETRANGE", "unwanted", 16 << 20, "x"), (16 << 20) + 1)
+        send(slow, ["GET", "unwanted"])  # The unread reply delays the exit.
+        same(slow.connection.recv(1), b"$")
+        send(admin, ["SHUTDOWN", "NOSAVE"])
+        same(receive_rest(idle.connection), b"")
+        server.process.terminate()
+        until(lambda: "signal 15" in server.output or server.process.poll() is not None, "the signal has arrived")
+        slow.close()
+        same(server.wait(), 0)
+        server.start()
+        same(Client(server).ask("DBSIZE"), 0)
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True)
@@ -213,7 +229,7 @@ def main():
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
     cases = [polling, transactions, scheduling, periodic_work, failures, flushall_saves, flushall_during_a_snapshot,
-             flushall_cannot_save, overlapping_stops]
+             flushall_cannot_save, overlapping_stops, signal_after_shutdown_nosave]
     cases += [polling_in_a_group] * options.group
     for case in cases:
         if not options.cases or case.__name__ in options.cases:
