@@ -349,6 +349,11 @@ void bzs_server_stop(struct bzs_server *server) {
     bzs_workers_wake(server);
 }
 
+/** Returns true once a worker may accept writes. `loading` stays set until the last worker does. */
+static bool is_attached(const struct bzs_server *server) {
+    return server->db != server->placeholder;
+}
+
 static bool has_unsaved_changes(const struct bzs_server *server) {
     blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
     return blitzdb_stats(server->db, &stats) != BLITZDB_OK || stats.changes_since_snapshot > 0;
@@ -367,12 +372,13 @@ bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot 
     }
     struct bzs_config *config = server->config;
     bool has_save_points = bzs_server_relies_on_snapshots(server);
-    bool saves = config->dir != NULL && !server->loading &&
+    bool saves = config->dir != NULL &&
                  (how == BZS_FINAL_SNAPSHOT_ALWAYS || (how == BZS_FINAL_SNAPSHOT_DEFAULT && has_save_points));
     if (how == BZS_FINAL_SNAPSHOT_ALWAYS && config->dir == NULL)
         bzs_say(server->messages, BZS_WARNING, "the data is not saved, because 'dir' is not set");
     server->final_snapshots++;
-    const bool has_failed = saves && bzs_keeper_snapshot_next(&server->keeper) != BLITZDB_OK;
+    const bool has_failed =
+        saves && is_attached(server) && bzs_keeper_snapshot_next(&server->keeper) != BLITZDB_OK;
     server->final_snapshots--;
     if (has_failed && !is_forced)
         return false;
@@ -397,7 +403,7 @@ bool bzs_server_save_remaining(struct bzs_server *server) {
     bzs_job_pool_stop(&server->jobs, BZS_JOB_SCRIPT);
     bzs_job_pool_stop(&server->jobs, BZS_JOB_COMMAND);
     bzs_keeper_stop(&server->keeper);
-    bool saves = atomic_load(&server->saves_at_end) && has_unsaved_changes(server);
+    bool saves = atomic_load(&server->saves_at_end) && is_attached(server) && has_unsaved_changes(server);
     return !saves || bzs_keeper_snapshot_next(&server->keeper) == BLITZDB_OK;
 }
 

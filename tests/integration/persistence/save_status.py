@@ -220,6 +220,25 @@ def signal_after_shutdown_nosave(options):
         same(Client(server).ask("DBSIZE"), 0)
 
 
+def stop_at_the_end_of_loading(options):
+    """One thread accepts a write, while the other is busy and has not yet switched to the loaded database."""
+    with stopped_at_end(GatedServer(options.server, options.gate, "no")) as server:
+        same(Client(server).ask("SET", "old", 1), b"OK")  # The next start waits to sync this WAL.
+        same(server.signal(signal.SIGTERM), 0)
+        server.arguments += (*SNAPSHOTS_ONLY, "--threads", "2", "--enable-debug-command", "yes")
+        server.shut()
+        server.start_loading()
+        server.await_sync()
+        busy, writer = [Client(server, connection=server.connect_early()) for _ in range(2)]
+        same([fields(client, "loading") for client in (busy, writer)], [["1"], ["1"]])
+        send(busy, ["DEBUG", "SLEEP", 1])
+        server.open()
+        until(lambda: writer.ask("SET", "early", 1) == b"OK", "a write is accepted")
+        same(server.signal(signal.SIGTERM), 0)
+        server.start()
+        same(Client(server).ask("EXISTS", "old", "early"), 2)
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True)
@@ -229,7 +248,7 @@ def main():
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
     cases = [polling, transactions, scheduling, periodic_work, failures, flushall_saves, flushall_during_a_snapshot,
-             flushall_cannot_save, overlapping_stops, signal_after_shutdown_nosave]
+             flushall_cannot_save, overlapping_stops, signal_after_shutdown_nosave, stop_at_the_end_of_loading]
     cases += [polling_in_a_group] * options.group
     for case in cases:
         if not options.cases or case.__name__ in options.cases:
