@@ -90,7 +90,7 @@ static blitzdb_status make(struct derivation *job) {
     job->result.parts.number = 0;
     job->outcome.length = bzd_value_shown_count(value);
     job->is_made = true;
-    job->logs_delta = job->db->core->logging && job->delta != NULL && job->delta->size > 0 &&
+    job->logs_delta = job->db->core->has_log && job->delta != NULL && job->delta->size > 0 &&
                       job->delta->size <= BZD_DELTA_SIZE_MAX;
     return status;
 }
