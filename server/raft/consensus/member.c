@@ -140,6 +140,9 @@ struct bzs_member *bzs_member_open(const struct bzs_member_setup *setup, blitzdb
 bool bzs_member_sync(struct bzs_member *member) {
     if (member->conversion == NULL) /* A conversion syncs the log at each of its steps. */
         bzs_persist_now(member);
+    if (member->view.lacks_space)
+        bzs_member_say(member, true,
+                       "the disk is full, so only the entries that this member has acknowledged are saved");
     return !member->has_failed;
 }
 

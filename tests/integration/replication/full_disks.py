@@ -82,6 +82,11 @@ def the_last_member_names_its_full_disk(options):
         until(lambda: "disk of this member is full" in str(member.attempt(lambda: member.ask("GET", "k"))), "GET says why")
         member.disk.make_room()
         until(lambda: member.attempt(lambda: member.ask("SET", "k", 1)) == b"OK", "the member takes writes again")
+        fill(member.disk)
+        member.attempt(lambda: member.ask("SET", "k", LARGE))
+        until(lambda: member.info()["group_disk_full"] == "1", "the disk is full again")
+        member.end()
+        expect("only the entries that this member has acknowledged" in member.said(), "the stop says what is saved")
 
 
 def an_unfinished_snapshot_makes_room_for_the_log(options):
