@@ -241,7 +241,9 @@ def check_server(program, mode, fault, final):
         client = Client(server)
         acknowledged, tried = [], 0
         refused = False
-        while not refused:
+        # A sync in the background can fail, and the log be replaced, between two writes of this client.
+        may_go_unseen = (mode, fault[0]) == ("everysec", "fdatasync")
+        while not refused and not (may_go_unseen and is_renewed(server)):
             key = "k%d" % tried
             tried += 1
             done, client = try_set(server, client, key)
