@@ -102,13 +102,14 @@ static void reply_refusal(const struct bzs_execution *execution, struct bzs_call
 
 /**
  * Returns how long a retry may keep its locks. On a follower the locks hold up replication, and the member
- * would turn all its readers away if it fell behind by `group-max-lag`.
+ * would turn all its readers away if it fell behind by `group-max-lag`. It may not catch up between two
+ * retries, so their times add up.
  */
 static int64_t locked_limit_ms(const struct bzs_config *config, bool is_follower) {
     enum { LOCKED_LIMIT_MIN_MS = 6000 };
     const int64_t threshold_ms = config->script_time_limit_ms;
     if (is_follower)
-        return config->group.lag_max_ms / 2;
+        return config->group.lag_max_ms / 4;
     return threshold_ms > LOCKED_LIMIT_MIN_MS ? threshold_ms : LOCKED_LIMIT_MIN_MS;
 }
 

@@ -73,7 +73,7 @@ def scripts_run_until_they_write(options):
 
 
 def an_endless_script_holds_up_no_new_leader(options):
-    with Group(options.server, "--group-forward", "yes", "--group-max-lag", "12000", election_ms=1000) as group:
+    with Group(options.server, "--group-forward", "yes", "--group-max-lag", "24000", election_ms=1000) as group:
         leader, follower = group.leader(), group.followers()[0]
         endless = encode("EVAL", "while true do redis.call('get', KEYS[1]) end", 1, "k")
         with reader_of(follower) as reader, contextlib.closing(leader.client()) as writer:
@@ -90,7 +90,7 @@ def an_endless_script_holds_up_no_new_leader(options):
 
 
 def a_script_that_would_hold_up_a_follower_is_redirected(options):
-    with Group(options.server, "--group-max-lag", "1000", election_ms=1000) as group:
+    with Group(options.server, "--group-max-lag", "4000", election_ms=1000) as group:
         leader, follower = group.leader(), group.followers()[0]
         with reader_of(follower) as reader, contextlib.closing(leader.client()) as writer:
             until(lambda: reader.ask("GET", "k") is None, "the follower serves reads")
