@@ -17,12 +17,6 @@
 
 enum { WRITE_BYTES = 64 }; /* the memory charged for a write, in addition to its arguments */
 
-/*
- * A script begins with at most this many of its declared keys, which is enough to lock nearly all shards in
- * order. Each command adds its own keys, so adding the others first would only make the first pause longer.
- */
-enum { FIRST_KEYS_MAX = 1024 };
-
 /* ---- A script ---- */
 
 static struct bzs_slice last_error_of(const struct bzs_execution_script *script) {
@@ -88,6 +82,16 @@ static void register_script(const struct bzs_execution *execution, struct bzs_of
     pthread_mutex_unlock(mutex);
 }
 
+/**
+ * Leaves only the first declared keys in the scope, which are enough to lock nearly all shards in order. The
+ * commands add the others when they use them, so that the first pause stays short.
+ */
+static void postpone_last_keys(struct bzs_execution_script *script, struct bzs_scope *scope) {
+    enum { FIRST_KEYS_MAX = 1024, TRACKING_BYTES_MAX = 320 };
+    while (scope->count > FIRST_KEYS_MAX)
+        script->exempt_bytes += TRACKING_BYTES_MAX + scope->keys[--scope->count].size;
+}
+
 struct bzs_execution *bzs_execution_begin(struct bzs_call *call, unsigned flags) {
     struct bzs_execution *execution = BZS_LINK_OWNER(call->session, struct bzs_execution, session);
     if ((flags & (BZS_EXECUTION_DECLARED | BZS_EXECUTION_NO_WRITES)) == BZS_EXECUTION_DECLARED &&
@@ -101,7 +105,7 @@ struct bzs_execution *bzs_execution_begin(struct bzs_call *call, unsigned flags)
     if (execution->queue == NULL) {
         struct bzs_scope scope;
         bzs_scope_of_call(&scope, call);
-        scope.count = scope.count < FIRST_KEYS_MAX ? scope.count : FIRST_KEYS_MAX;
+        postpone_last_keys(&execution->script, &scope);
         bool is_open = bzs_execution_begin_section(execution, &scope, execution->script.flags);
         bzs_scope_deinit(&scope);
         if (!is_open)
@@ -291,7 +295,7 @@ static const char *charge(struct bzs_execution *execution, const struct bzs_call
             run->written_bytes += call->argv[i].size;
     }
     if (run->written_bytes + execution->run.actions.size_bytes <= limit &&
-        blitzdb_section_overhead(run->section) / 2 <= limit)
+        blitzdb_section_overhead(run->section) / 2 <= limit + execution->script.exempt_bytes / 2)
         return NULL;
     run->error = "OOM the script has read, written or published more than script-memory-limit allows";
     bzs_execution_roll_back(execution, BZS_RUN_REFUSED);

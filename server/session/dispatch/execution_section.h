@@ -88,6 +88,7 @@ struct bzs_execution {
         bool runs, wrote;
         bool is_aborted;      /**< The script must end, but cannot be rolled back. */
         uint64_t error_count; /**< The number of the script's commands that failed or were rejected. */
+        size_t exempt_bytes;  /**< The memory for tracking declared keys, which no limit counts. */
         size_t last_error_size;
         /** The beginning of the last command error, which is not counted in `errorstats` yet. */
         char last_error[48];

@@ -123,6 +123,8 @@ def bounded(stage):
     stage.run("CONFIG SET script-memory-limit 1mb")
     for call in "'rpush', 'l'", "'publish', 'news'":
         same(code(stage.own.ask(*script("local v = ('v'):rep(999) while true do pcall(c, %s, v) end" % call))), "OOM")
+    look_up = "dawdle() for i = 1, 12000 do c('exists', i) end return 0"  # Only undeclared keys count.
+    same([code(stage.own.ask(*script(look_up, *keys))) for keys in ((), range(1, 12001))], ["OOM", "0"])
     same(stage.run("CONFIG SET script-memory-limit 256mb", "DBSIZE"), 0)
 
 
