@@ -26,6 +26,14 @@ static int code_of(blitzdb_status loaded, bool saved, blitzdb_status closed) {
     return opened && saved && closed == BLITZDB_OK ? 0 : EXIT_DATA;
 }
 
+/** Returns true for a member of a Raft group that cannot write its log. */
+static bool has_full_disk(const struct bzs_server *server) {
+    struct bzs_group_view view = {0};
+    if (server->raft_status != NULL)
+        bzs_raft_status_view(server->raft_status, &view);
+    return view.lacks_space;
+}
+
 static int run_server(struct bzs_config *config, struct bzs_messages *messages, int signal_fd,
                       struct bzs_daemon *background) {
     struct bzs_instance instance;
@@ -45,11 +53,11 @@ static int run_server(struct bzs_config *config, struct bzs_messages *messages, 
     if (instance.server->group_status != BLITZDB_OK)
         loaded = instance.server->group_status;
     bool lacks_port = loaded == BLITZDB_BUSY && instance.server->loader.error.system_errno == EADDRINUSE;
+    const bool saves_all = config->appendonly && !has_full_disk(instance.server);
     blitzdb_status closed = bzs_instance_close(&instance);
     int code = lacks_port ? EXIT_BIND : code_of(loaded, saved, closed);
     if (code == 0)
-        bzs_say(messages, BZS_NOTICE, "stopped in order%s",
-                config->appendonly ? ", everything is saved" : "");
+        bzs_say(messages, BZS_NOTICE, "stopped in order%s", saves_all ? ", everything is saved" : "");
     else
         bzs_say(messages, BZS_WARNING, "stopped, but not in order: see above; exit status %d", code);
     return code;

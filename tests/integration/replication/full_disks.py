@@ -87,6 +87,7 @@ def the_last_member_names_its_full_disk(options):
         until(lambda: member.info()["group_disk_full"] == "1", "the disk is full again")
         member.end()
         expect("only the entries that this member has acknowledged" in member.said(), "the stop says what is saved")
+        expect("everything is saved" not in member.said(), "the last message agrees")
 
 
 def an_unfinished_snapshot_makes_room_for_the_log(options):
