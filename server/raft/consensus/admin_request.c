@@ -140,8 +140,7 @@ static void transfer_leadership(struct bzs_member *member) {
         complete_request(member, "that member is a read replica, which never leads");
     else if (bzs_configuration_voters(bzs_member_configuration(member)) == 1 ||
              !bzs_member_is_within(member, member->request.since_ms, BZS_ELECTION_HEARTBEATS))
-        complete_request(member,
-                         "no suitable member can take over: it must be a voter, reachable and up to date");
+        complete_request(member, "no such member votes, answers and is up to date");
     else if (target != 0 && !begin_drain(member))
         transfer_to(member, target);
 }
