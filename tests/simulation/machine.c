@@ -76,6 +76,7 @@ static void say(void *user, bool is_warning, const char *text) {
 }
 
 static const struct bzs_member_host host = {.send = network_send,
+                                            .send_ping = network_send_ping,
                                             .notify = notify,
                                             .begin_work = begin_work,
                                             .has_many_writers = has_many_writers,

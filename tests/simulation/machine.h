@@ -27,6 +27,7 @@ struct faults {
     int64_t stalled_until[BZS_WORK_KINDS];
     int64_t cut_until[MACHINES_MAX]; /**< Messages to each other machine are dropped until this time. */
     unsigned file_call_ends_in, tick_ends_in, sync_fails_in, memory_fails_in;
+    bool sends_only_pings; /**< All other messages of this machine are lost. */
     bool gets_forged_messages;
 };
 
@@ -59,6 +60,12 @@ struct machine {
     struct bzs_member_setup setup;
     int64_t clock_offset, clock_ns_per_us, wall_offset;
     int64_t distance; /**< Messages from and to this machine take this much longer. */
+    /** The rate of each connection to this machine, or 0 for no limit. Pings do not queue behind other
+     * messages. */
+    int64_t bytes_per_ms;
+    int64_t busy_until[MACHINES_MAX]; /**< The connection from each other machine is busy until this time. */
+    uint64_t
+        body_bytes; /**< The total size of the entries and snapshot chunks that were sent to this machine. */
     struct faults faults;
     struct actor tick;
     struct worker workers[BZS_WORK_KINDS];

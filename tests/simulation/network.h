@@ -21,6 +21,8 @@ struct packet {
 void network_begin(void);
 /** The `send` callback of a member whose `user` is its machine. */
 void network_send(void *user, const char *address, struct bzs_slice header, struct bzs_slice body);
+/** The `send_ping` callback of such a member. */
+void network_send_ping(void *user, const char *address, struct bzs_slice header, struct bzs_slice body);
 /** Delivers the messages that arrive up to `until`. They are lost if the process is not running. */
 void network_deliver(struct machine *machine, int64_t until);
 

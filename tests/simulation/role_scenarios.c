@@ -2,27 +2,15 @@
  * @file
  * @brief Scripted scenarios with a read replica, and with a founder that converts a single server's database.
  */
-#include <stdio.h>
 #include <string.h>
 
-#include "client.h"
 #include "data.h"
+#include "scenario.h"
 #include "single.h"
 
-enum { FOUNDERS = 3, SEEDS = 5 };
-
-#define FOR_GOOD (1000 * TIMEOUT)
+enum { SEEDS = 5 };
 
 static struct machine *const replica = &machines[FOUNDERS];
-
-static void expect(bool fact, const char *what) {
-    if (!fact)
-        fail("expected that %s", what);
-}
-
-static struct machine *beside(const struct machine *machine) {
-    return &machines[(machine->number + 1) % FOUNDERS];
-}
 
 static bool replica_follows(void) {
     return replica->process.raft_status.role == BZS_ROLE_FOLLOWER;
@@ -104,28 +92,6 @@ static void a_replica_recovers_a_lost_group(void) {
     expect(machines_leader() == replica, "the former replica leads");
 }
 
-static void begin(uint64_t seed) {
-    world_begin(seed);
-    machines_begin(FOUNDERS);
-    clients_begin();
-}
-
-static void end(void) {
-    clients_end();
-    machines_end();
-}
-
-static void play(void (*scenario)(void), const char *name) {
-    puts(name);
-    for (uint64_t seed = 0; seed < SEEDS; seed++) {
-        begin(seed);
-        scenario();
-        end();
-    }
-}
-
-#define PLAY(scenario) play(scenario, #scenario)
-
 /**
  * Crashes the converting founder at its first file call, then at its second, and so on until the group forms
  * first. single_check() examines the directory after each crash, and the history notices lost data.
@@ -133,7 +99,7 @@ static void play(void (*scenario)(void), const char *name) {
 static void crash_a_conversion_at_every_step(uint64_t seed) {
     bool has_crashed = true;
     for (unsigned call = 1; has_crashed; call++) {
-        begin(1000 * seed + call);
+        begin_scenario(1000 * seed + call);
         struct machine *founder = &machines[below(FOUNDERS)];
         single_begin(founder);
         founder->faults.file_call_ends_in = call;
@@ -141,7 +107,7 @@ static void crash_a_conversion_at_every_step(uint64_t seed) {
             world_pass(MS);
         has_crashed = founder->starts >= 2;
         founder->faults.file_call_ends_in *= has_crashed;
-        end();
+        end_scenario();
     }
 }
 

@@ -3,35 +3,13 @@
  * @brief Scripted scenarios of what an operator does with a simulated group. Each one runs with several
  * seeds.
  */
-#include <stdio.h>
 #include <string.h>
 
-#include "client.h"
+#include "scenario.h"
 
-enum { FOUNDERS = 3, SEEDS = 10 };
-
-#define FOR_GOOD (1000 * TIMEOUT)
+enum { SEEDS = 10 };
 
 static struct machine *const spare = &machines[FOUNDERS];
-
-static void expect(bool fact, const char *what) {
-    if (!fact)
-        fail("expected that %s", what);
-}
-
-static const struct bzs_group_view *view_of(const struct machine *machine) {
-    return &machine->process.raft_status.view;
-}
-
-static struct machine *await_leader(void) {
-    clients_await_write();
-    world_pass(TIMEOUT);
-    return machines_leader();
-}
-
-static struct machine *beside(const struct machine *machine) {
-    return &machines[(machine->number + 1) % FOUNDERS];
-}
 
 /**
  * Makes an admin request, which must complete in time. Its result must contain `expected`, which is "done"
@@ -204,20 +182,6 @@ static void a_member_with_an_old_promise_does_not_vote(void) {
     restart_with_timeout(bound, SHORT_TIMEOUT_MS);
     expect(await_leader() != leader, "another member leads after the promise has ended");
 }
-
-static void play(void (*scenario)(void), const char *name) {
-    puts(name);
-    for (uint64_t seed = 0; seed < SEEDS; seed++) {
-        world_begin(seed);
-        machines_begin(FOUNDERS);
-        clients_begin();
-        scenario();
-        clients_end();
-        machines_end();
-    }
-}
-
-#define PLAY(scenario) play(scenario, #scenario)
 
 int main(int argc, char **argv) {
     world.is_traced = argc > 1 && strcmp(argv[1], "--trace") == 0;

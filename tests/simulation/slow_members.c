@@ -2,44 +2,15 @@
  * @file
  * @brief Scripted scenarios in which the disk or the applying of a member is slow or hangs.
  */
-#include <stdio.h>
 #include <string.h>
 
-#include "client.h"
 #include "data.h"
 #include "raft/consensus/member_state.h"
+#include "scenario.h"
 
-enum { FOUNDERS = 3, SEEDS = 10 };
+enum { SEEDS = 10 };
 
 #define SLOW_SYNC (300 * MS)
-
-static void expect(bool fact, const char *what) {
-    if (!fact)
-        fail("expected that %s", what);
-}
-
-static const struct bzs_group_view *view_of(const struct machine *machine) {
-    return &machine->process.raft_status.view;
-}
-
-static struct machine *await_leader(void) {
-    clients_await_write();
-    world_pass(TIMEOUT);
-    return machines_leader();
-}
-
-static struct machine *beside(const struct machine *machine) {
-    return &machines[(machine->number + 1) % FOUNDERS];
-}
-
-/** Lets time pass, during which the leader keeps its term and its lease. */
-static void expect_steady(struct machine *leader, int64_t span) {
-    const struct bzs_raft_status *raft_status = &leader->process.raft_status;
-    uint64_t role_epoch = raft_status->role_epoch;
-    for (int64_t end = world.now + span; world.now < end; world_pass(TIMEOUT / 10))
-        expect(bzs_raft_status_is_fresh(raft_status, role_epoch, machine_clock_ms(leader)),
-               "the lease lasts");
-}
 
 /** Writes to the leader's database every few milliseconds, but only keys that the history leaves out. */
 static void keep_writing(struct machine *leader, int64_t span) {
@@ -167,20 +138,6 @@ static void a_snapshot_is_fetched_in_bounded_batches(void) {
     world_pass(10 * TIMEOUT);
     expect(late->process.member->snapshot.size > sizeof value, "the snapshot has arrived");
 }
-
-static void play(void (*scenario)(void), const char *name) {
-    puts(name);
-    for (uint64_t seed = 0; seed < SEEDS; seed++) {
-        world_begin(seed);
-        machines_begin(FOUNDERS);
-        clients_begin();
-        scenario();
-        clients_end();
-        machines_end();
-    }
-}
-
-#define PLAY(scenario) play(scenario, #scenario)
 
 int main(int argc, char **argv) {
     world.is_traced = argc > 1 && strcmp(argv[1], "--trace") == 0;

@@ -13,7 +13,7 @@ target_link_libraries(blitzdb_consensus PUBLIC ${BLITZDB_RAFT})
 target_sources(blitzdb_consensus PRIVATE raft_message.c member_state.c fsm.c raft_send.c raft_step.c pending_snapshot.c raft_start.c membership.c admin_request.c
                                          fsm_work.c persist.c propose.c replicate.c slow_disk.c snapshot_work.c snapshot_fetch.c
                                          raft_heap.c upgrade.c raft_receive.c status_update.c member.c)
-target_sources(blitzdb_consensus PRIVATE applied.c conversion.c read_replica.c)
+target_sources(blitzdb_consensus PRIVATE applied.c conversion.c ping.c read_replica.c)
 
 # libraft's version number does not tell who owns the entries, so a program tries it out. A cross build needs an emulator.
 if(NOT CMAKE_CROSSCOMPILING OR CMAKE_CROSSCOMPILING_EMULATOR)

@@ -45,6 +45,8 @@ struct bzs_member_host {
      * The receiver gets the header and the body as one block. Both are valid only during the call.
      */
     void (*send)(void *user, const char *address, struct bzs_slice header, struct bzs_slice body);
+    /** Sends a ping (ping.h) in the same way, but without waiting for the messages that `send` has queued. */
+    void (*send_ping)(void *user, const char *address, struct bzs_slice header, struct bzs_slice body);
     /**
      * Reports a change of the ::bzs_raft_status. If `is_progress_only` is false, then the role epoch, role,
      * leader, configuration or lease may have changed, and not only the commit progress.

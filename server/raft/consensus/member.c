@@ -12,6 +12,7 @@
 #include "raft/consensus/membership.h"
 #include "raft/consensus/pending_snapshot.h"
 #include "raft/consensus/persist.h"
+#include "raft/consensus/ping.h"
 #include "raft/consensus/propose.h"
 #include "raft/consensus/raft_send.h"
 #include "raft/consensus/raft_start.h"
@@ -176,16 +177,20 @@ static void time_out(struct bzs_member *member) {
     (void)bzs_raft_step(member, &(struct raft_event){.type = RAFT_TIMEOUT}, NULL);
 }
 
-/**
- * Sends a heartbeat to all followers at the same time. libraft stops pipelining entries to a follower that
- * has not replied between two timeout events.
- */
+/** Sends a heartbeat to all followers at the same time, and does the leader's other periodic work. */
 static void send_heartbeats(struct bzs_member *member) {
     raft_set_heartbeat_timeout(&member->raft, 0);
     time_out(member);
     raft_set_heartbeat_timeout(&member->raft, (unsigned)bzs_member_heartbeat_ms(member));
-    if (bzs_member_is_elected(member) && ++member->heartbeats % BZS_ELECTION_HEARTBEATS == 1)
+    if (!bzs_member_is_elected(member))
+        return;
+    const bool begins_round = ++member->heartbeats % BZS_ELECTION_HEARTBEATS == 1;
+    bzs_ping_followers(member, begins_round);
+    bzs_propose_choose_interval(member);
+    if (begins_round) {
+        member->catch_up_index = member->commit_index;
         bzs_raft_send_peer_status(member);
+    }
 }
 
 /**
@@ -326,6 +331,7 @@ int bzs_member_tick(struct bzs_member *member) {
     if (member->has_failed)
         return -1;
     due_ms = earlier(due_ms, earlier(election_due_ms(member), member->next_heartbeat_ms));
+    due_ms = earlier(due_ms, bzs_propose_due_ms(member));
     if (due_ms <= member->now_ms)
         return 0;
     return member->setup.raft_status->role == BZS_ROLE_TRANSFERRING ? 1 : (int)(due_ms - member->now_ms);

@@ -17,6 +17,7 @@
  *
  *     raft_send.c, raft_receive.c   sending votes, results and TimeoutNow; receiving all messages
  *     replicate.c                   sending AppendEntries and snapshot chunks to the followers
+ *     ping.c                        keeping contact with the followers on a saturated network
  *     raft_step.c                   the calls of libraft; the commit index
  *     propose.c                     turning the leader's changes into entries
  *     persist.c, slow_disk.c        syncing term, vote and entries; a leader whose disk is slow

@@ -117,8 +117,27 @@ struct bzs_peer_state *bzs_member_peer(struct bzs_member *member, uint64_t id) {
     struct bzs_peer_state *unused = member->peers;
     while (unused->id != 0 && bzs_configuration_find(bzs_member_configuration(member), unused->id) != NULL)
         unused++;
-    *unused = (struct bzs_peer_state){.id = id, .heard_ms = member->now_ms};
+    *unused = (struct bzs_peer_state){.id = id, .heard_ms = member->now_ms, .progress_ms = member->now_ms};
     return unused;
+}
+
+int64_t bzs_member_quorum_value(struct bzs_member *member, bzs_peer_value_fn *value_of) {
+    const struct raft_configuration *members = bzs_member_configuration(member);
+    int64_t values[BZS_MEMBERS_MAX] = {0}; /* The array is sorted with the highest first. */
+    unsigned count = 0;
+    for (const struct raft_server *server = members->servers; server < members->servers + members->n;
+         server++) {
+        if (server->role != RAFT_VOTER)
+            continue;
+        const int64_t value = server->id == bzs_member_id(member)
+                                  ? INT64_MAX
+                                  : value_of(member, bzs_member_peer(member, server->id));
+        unsigned at = count++;
+        for (; at > 0 && values[at - 1] < value; at--)
+            values[at] = values[at - 1];
+        values[at] = value;
+    }
+    return values[count / 2];
 }
 
 uint64_t bzs_member_match_index(const struct bzs_member *member, uint64_t id) {
@@ -135,9 +154,10 @@ void bzs_member_forward(struct bzs_member *member, const char *address,
                         const struct bzs_raft_message *message) {
     assert(message->body.size <= BZS_ENTRY_SIZE_MAX);
     char header[BZS_RAFT_HEADER_SIZE_MAX];
+    const struct bzs_member_host *host = member->setup.host;
     if (bzs_member_is_healthy(member))
-        member->setup.host->send(member->setup.user, address, bzs_raft_message_encode_header(message, header),
-                                 message->body);
+        (message->kind == BZS_RAFT_PING ? host->send_ping : host->send)(
+            member->setup.user, address, bzs_raft_message_encode_header(message, header), message->body);
 }
 
 void bzs_member_send(struct bzs_member *member, const char *address, struct bzs_raft_message message) {

@@ -29,11 +29,16 @@ struct bzs_peer_state {
     uint64_t timestamp_ms; /**< The timestamp in the peer's latest message. */
     int64_t matched_ms;    /**< When the peer's match index last advanced. */
     int64_t promised_ms;   /**< The peer will not vote for another candidate before this time. */
+    /** When the peer last acknowledged new entries, requested a snapshot chunk, or had the whole log. */
+    int64_t progress_ms;
+    /** On the leader: the shortest recent round-trip time to the peer, and when it was measured. */
+    int64_t round_trip_ms, measured_ms;
     /**
-     * On the leader: the entries from `unsent` up to, but not including, `unsent_end` wait to be sent to the
-     * peer.
+     * On the leader: `unsent` is the next entry to send to the peer. Until the leader knows where their logs
+     * match, it sends only the entries before `probe_end`.
      */
-    uint64_t unsent, unsent_end;
+    uint64_t unsent, probe_end;
+    int64_t resent_ms; /**< On the leader: when a rejection last made it send entries again. */
     /**
      * On the leader: the peer has requested the bytes from `fetched_offset` to `fetched_end` of the snapshot
      * with the index `fetched_index`. That index is 0 if there is no request.
@@ -247,6 +252,10 @@ struct bzs_member {
     int64_t transfer_ms; /**< The time at which the member started a leadership transfer, or 0. */
     /** The index of the last configuration that it has appended in this term, or 0. */
     uint64_t own_configuration_index;
+    /** A learner has caught up if it has this entry, which was the last committed one a moment ago. */
+    uint64_t catch_up_index;
+    int64_t pipeline_ms; /**< The time between pipelined proposals, or 0 if they are not pipelined. */
+    int64_t proposed_ms; /**< When it last proposed an entry. */
     /** The index in the configuration of the follower that ::BZS_WORK_READ served last. */
     unsigned read_turn;
     char proposal[]; /**< Room for a proposal of ::BZS_ENTRY_SIZE_MAX bytes. */
@@ -350,6 +359,11 @@ unsigned bzs_configuration_voters(const struct raft_configuration *members);
 struct bzs_peer_state *bzs_member_peer(struct bzs_member *member, uint64_t id);
 /** Returns the match index of a member: the last entry that the leader knows it to have on disk. */
 uint64_t bzs_member_match_index(const struct bzs_member *member, uint64_t id);
+/** Returns a number that describes a follower, for bzs_member_quorum_value(). */
+typedef int64_t bzs_peer_value_fn(const struct bzs_member *member, const struct bzs_peer_state *follower);
+/** Returns the highest value that a quorum (a majority of the voters) reaches. The leader counts as
+ * INT64_MAX. */
+int64_t bzs_member_quorum_value(struct bzs_member *member, bzs_peer_value_fn *value_of);
 
 /**
  * Converts the timestamp that a message echoes back to the local time at which this member sent it. Returns 0

@@ -9,7 +9,7 @@
 #include "raft/consensus/read_replica.h"
 #include "raft/consensus/upgrade.h"
 
-enum { CAUGHT_UP_ENTRIES = 32, LISTEN_HEARTBEATS = 3 * BZS_ELECTION_HEARTBEATS };
+enum { LISTEN_HEARTBEATS = 3 * BZS_ELECTION_HEARTBEATS };
 
 static bool is_same_address(const char *one, const char *other) {
     return bzs_slice_equals((struct bzs_slice){one, strcspn(one, "@")},
@@ -282,11 +282,12 @@ void bzs_membership_receive_join(struct bzs_member *member, const struct bzs_raf
         bzs_member_forward(member, member->leader_address, &forwarded);
 }
 
+/** Returns true if a learner is less than an election timeout behind the leader (thesis, section 4.2.1). */
 static bool has_caught_up(struct bzs_member *member, uint64_t id) {
     uint64_t match = bzs_member_match_index(member, id);
     return is_responsive(member, id) && bzs_member_peer(member, id)->is_ready &&
            match >= bzs_libraft_committed_configuration_index(&member->raft) &&
-           match + CAUGHT_UP_ENTRIES >= member->commit_index;
+           match >= member->catch_up_index;
 }
 
 /**

@@ -8,6 +8,8 @@
 
 enum {
     CHUNKS_IN_FLIGHT = 4,
+    PROPOSALS_PER_ROUND_TRIP = 8,
+    PIPELINED_ENTRIES_MAX = 2 * PROPOSALS_PER_ROUND_TRIP,
     /*
      * The followers can commit entries before the leader has synced them. This limits how many chunks of such
      * entries the leader keeps in memory.
@@ -15,15 +17,36 @@ enum {
     UNSYNCED_CHUNKS_MAX = 64,
 };
 
-/**
- * Only one frame (one batch of database changes) is uncommitted at a time. The writes that arrive meanwhile
- * are batched into the next frame and share its syncs (thesis, section 10.2.2).
- */
+/** Returns the negated round-trip time, so that a nearer follower has a higher value. */
+static int64_t nearness_of(const struct bzs_member *member, const struct bzs_peer_state *follower) {
+    return follower->promised_ms > member->now_ms ? -follower->round_trip_ms
+                                                  : -(int64_t)member->setup.election_ms;
+}
+
+void bzs_propose_choose_interval(struct bzs_member *member) {
+    const int64_t round_trip_ms = -bzs_member_quorum_value(member, nearness_of);
+    const int64_t share_ms = 1 + round_trip_ms / PROPOSALS_PER_ROUND_TRIP;
+    const int64_t interval_ms = share_ms > member->view.sync_ms ? share_ms : member->view.sync_ms;
+    member->pipeline_ms = interval_ms < round_trip_ms ? interval_ms : 0;
+}
+
+int64_t bzs_propose_due_ms(const struct bzs_member *member) {
+    const int64_t due_ms = member->proposed_ms + member->pipeline_ms;
+    return due_ms > member->now_ms ? due_ms : INT64_MAX;
+}
+
+/** Returns true if the uncommitted entries leave room for another one. */
+static bool has_room(const struct bzs_member *member) {
+    const uint64_t last = bzs_raft_log_last_index(member->log), uncommitted = last - member->commit_index;
+    const bool is_inside_frame = bzs_member_entry(member, last).kind == BZS_ENTRY_PART;
+    if (uncommitted == 0 || member->pipeline_ms == 0)
+        return uncommitted < (is_inside_frame ? CHUNKS_IN_FLIGHT : 1);
+    return uncommitted < PIPELINED_ENTRIES_MAX &&
+           (is_inside_frame || member->now_ms >= member->proposed_ms + member->pipeline_ms);
+}
+
 bool bzs_propose_is_possible(const struct bzs_member *member) {
-    uint64_t last = bzs_raft_log_last_index(member->log);
-    bool is_inside_frame = bzs_member_entry(member, last).kind == BZS_ENTRY_PART;
-    return bzs_member_is_healthy(member) && bzs_member_leads(member) &&
-           last - member->commit_index < (is_inside_frame ? CHUNKS_IN_FLIGHT : 1) &&
+    return bzs_member_is_healthy(member) && bzs_member_leads(member) && has_room(member) &&
            !bzs_member_is_working(member, BZS_WORK_DATA) &&
            bzs_raft_log_unsynced_bytes(member->log) <
                (uint64_t)UNSYNCED_CHUNKS_MAX * member->setup.chunk_bytes;
@@ -41,6 +64,7 @@ static bool submit(struct bzs_member *member, blitzdb_status status, struct bzs_
                     (struct bzs_raft_entry){0, position, (uint32_t)chunk.size,
                                             position != 0 ? BZS_ENTRY_CHANGES : BZS_ENTRY_PART},
                     chunk.data);
+    member->proposed_ms = member->now_ms;
     member->fsm.own_last = bzs_raft_log_last_index(member->log);
     member->fsm.proposed = bzs_member_entry(member, member->fsm.own_last).position;
     return true;

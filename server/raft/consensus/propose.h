@@ -1,12 +1,21 @@
 /**
  * @file
  * @brief Turns the changes of the leader's database into entries of the Raft log.
+ *
+ * On a local network, only one frame (one batch of database changes) is uncommitted at a time. The writes
+ * that arrive meanwhile are batched into the next frame and share its syncs. With distant followers they
+ * would wait for two round trips, so the leader then pipelines several frames (thesis, section 10.2.2).
  */
 #ifndef BLITZDB_SERVER_PROPOSE_H
 #define BLITZDB_SERVER_PROPOSE_H
 
 #include "raft/consensus/member_state.h"
 
+/** Decides whether to pipeline proposals, which pays if a round trip takes longer than a sync, and how often.
+ */
+void bzs_propose_choose_interval(struct bzs_member *member);
+/** Returns when the pause after a pipelined proposal ends, or INT64_MAX if there is no pause. */
+int64_t bzs_propose_due_ms(const struct bzs_member *member);
 /** Returns true if the member could propose an entry now. */
 bool bzs_propose_is_possible(const struct bzs_member *member);
 /**

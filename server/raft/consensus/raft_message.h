@@ -53,6 +53,7 @@ enum bzs_raft_message_kind {
     BZS_RAFT_COMMITTED, /**< The entry at `index` is committed, and a client waits until it is applied. */
     BZS_RAFT_APPLIED,   /**< The follower has applied the log up to `position`; see applied.h. */
     BZS_RAFT_PROBE,     /**< A read replica has no leader, and asks whether it has been removed. */
+    BZS_RAFT_PING,      /**< A heartbeat that may overtake other messages; see ping.h. */
 };
 
 /** The flags of a message. */

@@ -7,6 +7,7 @@
 #include "raft/consensus/membership.h"
 #include "raft/consensus/pending_snapshot.h"
 #include "raft/consensus/raft_step.h"
+#include "raft/consensus/replicate.h"
 #include "raft/consensus/snapshot_fetch.h"
 #include "raft/consensus/upgrade.h"
 
@@ -92,6 +93,14 @@ static void receive_append_entries(struct bzs_member *member, const struct bzs_r
          &entry);
 }
 
+/** Handles a ping. libraft restarts its election timer, and sends a result that acknowledges no entry. */
+static void receive_ping(struct bzs_member *member, const struct bzs_raft_message *message) {
+    note_leader(member, message);
+    note_heard(member, &member->leader, message);
+    step(member, message,
+         (struct raft_message){.type = RAFT_APPEND_ENTRIES, .append_entries.term = message->term}, NULL);
+}
+
 static void receive_peer_status(struct bzs_member *member, const struct bzs_raft_message *message) {
     for (unsigned i = 0; i < member->view.count; i++) {
         struct bzs_raft_peer *peer = &member->view.peers[i];
@@ -119,6 +128,8 @@ static void receive_from_leader(struct bzs_member *member, const struct bzs_raft
         return;
     if (message->kind == BZS_RAFT_APPEND_ENTRIES)
         receive_append_entries(member, message);
+    else if (message->kind == BZS_RAFT_PING)
+        receive_ping(member, message);
     else if (message->kind == BZS_RAFT_COMMITTED && !bzs_member_is_installing(member))
         bzs_applied_receive_commit(member, message);
     else if (message->kind == BZS_RAFT_PEER_STATUS)
@@ -135,6 +146,15 @@ static void receive_from_leader(struct bzs_member *member, const struct bzs_raft
 }
 
 /* ---- From a follower ---- */
+
+/** Keeps the shortest recent round trip, because the longer ones include a sync or a wait in a queue. */
+static void measure_round_trip(struct bzs_member *member, struct bzs_peer_state *follower, int64_t sent_ms) {
+    if (sent_ms == 0 || (member->now_ms - sent_ms > follower->round_trip_ms &&
+                         bzs_member_is_within(member, follower->measured_ms, BZS_ELECTION_HEARTBEATS)))
+        return;
+    follower->round_trip_ms = member->now_ms - sent_ms;
+    follower->measured_ms = member->now_ms;
+}
 
 /**
  * Handles the result of AppendEntries: extends the lease, and lets libraft advance the follower's match index
@@ -156,6 +176,7 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
         return;
     }
     note_heard(member, follower, message);
+    measure_round_trip(member, follower, echo_ms);
     bzs_upgrade_receive_from_follower(member, message);
     bzs_applied_receive_position(member, message);
     follower->is_ready = (message->flags & BZS_RAFT_READY) != 0;
@@ -163,9 +184,11 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
     if (echo_ms != 0 && promised_ms > follower->promised_ms)
         follower->promised_ms = promised_ms;
     if (message->rejected == 0 && message->index > match)
-        follower->matched_ms = member->now_ms;
+        follower->matched_ms = follower->progress_ms = member->now_ms;
     if (is_below_match)
         return; /* This result is stale, because a later one has already arrived. */
+    if (message->rejected > match)
+        bzs_replicate_resend(member, follower, echo_ms);
     step(member, message,
          (struct raft_message){.type = RAFT_APPEND_ENTRIES_RESULT, .append_entries_result = result}, NULL);
 }

@@ -1,12 +1,11 @@
 #include "raft/consensus/raft_start.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 
 #include "raft/consensus/raft_heap.h"
 #include "raft/consensus/raft_step.h"
-
-enum { UNACKNOWLEDGED_ENTRIES_MAX = 4096 };
 
 /**
  * Converts a log entry for libraft. The payload is included only for a configuration, because libraft reads
@@ -75,8 +74,7 @@ bool bzs_raft_start(struct bzs_member *member) {
      * 9.6).
      */
     raft_set_pre_vote(raft, true);
-    /* A slow or distant follower keeps up only with many entries in flight. replicate.c limits their size. */
-    raft_set_max_inflight_entries(raft, UNACKNOWLEDGED_ENTRIES_MAX);
+    raft_set_max_inflight_entries(raft, INT_MAX); /* replicate.c sets the limit. */
     return step_start(member, hard_state);
 }
 

@@ -62,6 +62,7 @@ static void on_raft_state_change(struct bzs_member *member) {
     bzs_fsm_step_down(member);
     member->transfer_ms = 0;
     member->own_configuration_index = 0;
+    member->catch_up_index = bzs_raft_log_last_index(member->log);
     memset(member->peers, 0, sizeof(member->peers));
 }
 

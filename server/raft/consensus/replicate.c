@@ -1,13 +1,8 @@
 #include "raft/consensus/replicate.h"
 
 enum {
-    /*
-     * A follower that is silent for this many heartbeats gets no entries, because libraft would resend them
-     * with every heartbeat.
-     */
-    SILENT_HEARTBEATS = 3,
-    /* A follower gets this many entries at once while the leader does not know where their logs match. */
-    PROBE_ENTRIES = 8,
+    /* A slow or distant follower keeps up only with many entries in flight. */
+    UNACKNOWLEDGED_ENTRIES_MAX = 4096,
     UNACKNOWLEDGED_CHUNKS_MAX = 8,
     /* A follower that catches up gets this many entries at a time, so that the others need not wait. */
     BURST_ENTRIES = 64,
@@ -49,32 +44,30 @@ static struct bzs_raft_message make_heartbeat(struct bzs_member *member,
                                      .commit_index = member->commit_index};
 }
 
-/**
- * Returns true if entries wait to be sent to a follower. If they have been compacted meanwhile, it drops them
- * from the follower's state and returns false.
- */
-static bool has_unsent(const struct bzs_member *member, struct bzs_peer_state *follower) {
-    if (follower->unsent < follower->unsent_end &&
-        (follower->unsent < bzs_raft_log_first_index(member->log) ||
-         (follower->unsent > 1 && bzs_member_entry(member, follower->unsent - 1).term == 0)))
-        follower->unsent = follower->unsent_end;
-    return follower->unsent < follower->unsent_end;
+/** Returns true if the log has the entries after `index`, and knows the term of `index` itself. */
+static bool can_send_after(const struct bzs_member *member, uint64_t index) {
+    return index >= bzs_libraft_first_index(&member->raft) || index == member->snapshot.metadata.index ||
+           (index == 0 && bzs_libraft_first_index(&member->raft) == 1);
 }
 
 /** Returns true if the leader knows a match index of the follower, and still has the entries after it. */
 static bool is_matched(const struct bzs_member *member, uint64_t match) {
-    return match > 0 && match + 1 >= bzs_raft_log_first_index(member->log);
+    return match > 0 && can_send_after(member, match);
 }
 
 /**
- * Returns true if the follower's next entry may be sent now. This limits the bytes that the follower has not
- * acknowledged yet.
+ * Skips the entries that the follower has acknowledged, and returns true if the next one may be sent now.
+ * This limits the entries and bytes in flight.
  */
 static bool may_send(const struct bzs_member *member, struct bzs_peer_state *follower) {
-    if (!has_unsent(member, follower) || follower->unsent > bzs_replicate_last_sendable(member))
+    const uint64_t match = bzs_member_match_index(member, follower->id);
+    if (follower->unsent <= match)
+        follower->unsent = match + 1;
+    if (follower->id == bzs_member_id(member) || follower->unsent > bzs_replicate_last_sendable(member))
         return false;
-    uint64_t match = bzs_member_match_index(member, follower->id);
-    return !is_matched(member, match) || follower->unsent <= match + 1 ||
+    if (!is_matched(member, match))
+        return follower->unsent < follower->probe_end && can_send_after(member, follower->unsent - 1);
+    return follower->unsent - match <= UNACKNOWLEDGED_ENTRIES_MAX &&
            bzs_raft_log_distance(member->log, match + 1, follower->unsent) <
                (uint64_t)UNACKNOWLEDGED_CHUNKS_MAX * member->setup.chunk_bytes;
 }
@@ -116,19 +109,32 @@ static bool send_entries(struct bzs_member *member, struct bzs_peer_state *follo
     return count > 0;
 }
 
+/**
+ * Prepares a probe, with which libraft looks for the index at which the logs match. libraft repeats a probe
+ * at every heartbeat, so the probe carries at most one entry, and never one with data.
+ */
+static void prepare_probe(struct bzs_member *member, struct bzs_peer_state *follower,
+                          const struct raft_append_entries *append) {
+    follower->unsent = follower->probe_end = append->prev_log_index + 1;
+    const unsigned kind = append->n_entries > 0 ? bzs_member_entry(member, follower->unsent).kind : 0;
+    if (kind == BZS_ENTRY_BARRIER || kind == BZS_ENTRY_CONFIGURATION)
+        follower->probe_end++;
+}
+
 void bzs_replicate_append_entries(struct bzs_member *member, const struct raft_message *rpc) {
-    const struct raft_append_entries *append = &rpc->append_entries;
     struct bzs_peer_state *follower = bzs_member_peer(member, rpc->server_id);
-    uint64_t first = append->prev_log_index + 1;
-    uint64_t count =
-        bzs_member_is_within(member, follower->heard_ms, SILENT_HEARTBEATS) ? append->n_entries : 0;
-    if (count > PROBE_ENTRIES && !is_matched(member, bzs_member_match_index(member, follower->id)))
-        count = PROBE_ENTRIES;
-    if (!has_unsent(member, follower) || first != follower->unsent_end)
-        follower->unsent = first;
-    follower->unsent_end = first + count;
+    if (!is_matched(member, bzs_member_match_index(member, follower->id)))
+        prepare_probe(member, follower, &rpc->append_entries);
     if (!send_entries(member, follower, rpc->server_address))
         bzs_member_send(member, rpc->server_address, make_heartbeat(member, follower));
+}
+
+void bzs_replicate_resend(struct bzs_member *member, struct bzs_peer_state *follower, int64_t sent_ms) {
+    const uint64_t match = bzs_member_match_index(member, follower->id);
+    if (!is_matched(member, match) || sent_ms <= follower->resent_ms)
+        return;
+    follower->unsent = match + 1;
+    follower->resent_ms = member->now_ms;
 }
 
 static void read_entries(struct bzs_member *member, uint64_t first) {
@@ -150,6 +156,7 @@ bool bzs_replicate_request_chunk(struct bzs_member *member, const struct bzs_raf
     if (fetch->index != member->snapshot.metadata.index || fetch->offset >= member->snapshot.size)
         return false;
     struct bzs_peer_state *follower = bzs_member_peer(member, fetch->from);
+    follower->progress_ms = member->now_ms;
     follower->fetched_index = fetch->index;
     follower->fetched_offset = fetch->offset;
     follower->fetched_end = fetch->position < member->snapshot.size ? fetch->position : member->snapshot.size;

@@ -2,18 +2,27 @@
  * @file
  * @brief Sends entries and snapshot chunks from the leader to its followers.
  *
- * libraft decides which entries a follower gets. An entry that cannot be sent yet waits here, and the
- * follower gets a heartbeat instead. An entry waits while ::BZS_WORK_READ reads it from its file, while its
- * index is above bzs_replicate_last_sendable(), and while the follower has not acknowledged several chunks of
- * earlier entries.
+ * libraft finds the index at which a follower's log matches the leader's. From then on this file pipelines
+ * the entries (thesis, section 10.2.2), and repeats them only after a rejection. libraft itself would repeat
+ * all unacknowledged entries whenever a reply is one heartbeat late, which floods a network that is already
+ * slow.
+ *
+ * An entry waits while ::BZS_WORK_READ reads it from its file, while its index is above
+ * bzs_replicate_last_sendable(), and while the follower has not acknowledged several chunks of earlier
+ * entries.
  */
 #ifndef BLITZDB_SERVER_REPLICATE_H
 #define BLITZDB_SERVER_REPLICATE_H
 
 #include "raft/consensus/member_state.h"
 
-/** Sends the AppendEntries that libraft has asked for (thesis, section 3.5). */
+/** Sends the next entries, or a heartbeat, when libraft asks for AppendEntries (thesis, section 3.5). */
 void bzs_replicate_append_entries(struct bzs_member *member, const struct raft_message *rpc);
+/**
+ * Schedules the unacknowledged entries again, because the follower has rejected a message that was sent at
+ * `sent_ms`. One lost message makes it reject all that follow, but only the first rejection counts.
+ */
+void bzs_replicate_resend(struct bzs_member *member, struct bzs_peer_state *follower, int64_t sent_ms);
 /** Notes a follower's request for a chunk of the snapshot. Returns false if there is no such chunk. */
 bool bzs_replicate_request_chunk(struct bzs_member *member, const struct bzs_raft_message *fetch);
 /** Handles the end of ::BZS_WORK_READ, and sends the snapshot chunk if one was read. */

@@ -9,28 +9,17 @@
 /* After this many missed heartbeats, clients are no longer redirected to the leader. */
 enum { MISSED_HEARTBEATS = 4 };
 
-/** Returns the time until which a member will not vote for another candidate, or 0 if it is not a voter. */
-static int64_t promise_of(struct bzs_member *member, const struct raft_server *server) {
-    if (server->role != RAFT_VOTER)
-        return 0;
-    return server->id == bzs_member_id(member) ? INT64_MAX : bzs_member_peer(member, server->id)->promised_ms;
+static int64_t promise_of(const struct bzs_member *member, const struct bzs_peer_state *follower) {
+    (void)member;
+    return follower->promised_ms;
 }
 
 /**
  * Returns the end of the leader's lease (thesis, section 6.4.1). This is the latest time until which a quorum
- * (a majority of the voters) has promised not to elect another leader.
+ * has promised not to elect another leader.
  */
 static int64_t lease_end_ms(struct bzs_member *member) {
-    const struct raft_configuration *members = bzs_member_configuration(member);
-    int64_t promises[BZS_MEMBERS_MAX] = {0}; /* The array is sorted with the latest first. */
-    for (unsigned i = 0; i < members->n; i++) {
-        int64_t promise = promise_of(member, &members->servers[i]);
-        unsigned at = i;
-        for (; at > 0 && promises[at - 1] < promise; at--)
-            promises[at] = promises[at - 1];
-        promises[at] = promise;
-    }
-    return promises[bzs_configuration_voters(members) / 2];
+    return bzs_member_quorum_value(member, promise_of);
 }
 
 static int64_t fresh_until_ms(struct bzs_member *member) {

@@ -107,6 +107,12 @@ static void send_raft_message(void *user, const char *address, struct bzs_slice 
         bzs_links_send(group->links, bzs_send_item_borrow(address, BZS_SEND_RAFT, header, body));
 }
 
+static void send_ping(void *user, const char *address, struct bzs_slice header, struct bzs_slice body) {
+    const struct bzs_group_thread *group = user;
+    if (group->links != NULL)
+        bzs_links_ping(group->links, bzs_send_item_borrow(address, BZS_SEND_RAFT, header, body));
+}
+
 static void notify(void *user, bool is_progress_only) {
     const struct bzs_group_thread *group = user;
     if (group->context.notify != NULL)
@@ -144,6 +150,7 @@ static void say(void *user, bool is_warning, const char *text) {
 }
 
 static const struct bzs_member_host host = {.send = send_raft_message,
+                                            .send_ping = send_ping,
                                             .notify = notify,
                                             .delays_proposal = delays_proposal,
                                             .has_many_writers = has_many_writers,

@@ -32,7 +32,7 @@ enum {
     EVENTS_MAX = 64,
 };
 
-enum purpose { RAFT_OUT, BUS_OUT, INBOUND };
+enum purpose { RAFT_OUT, PING_OUT, BUS_OUT, INBOUND };
 enum stage { UNUSED, RESOLVING, CONNECTING, CONNECTED, BACKING_OFF };
 
 struct link {
@@ -92,6 +92,8 @@ static enum bzs_message_level choose_level(struct bzs_links *links) {
 
 static void report_error(struct bzs_links *links, struct link *link, const char *why) {
     char caller[BZS_ADDRESS_TEXT_SIZE];
+    if (link->purpose == PING_OUT) /* The Raft link to the same member reports the same errors. */
+        return;
     if (link->purpose == INBOUND && !link->connection.stream.has_ended) {
         bzs_stream_describe(link->connection.stream.fd, true, caller, sizeof(caller));
         bzs_say(links->context.messages, choose_level(links), "group: ended the link from %s: %s",
@@ -211,8 +213,8 @@ static void finish_dialing(struct bzs_links *links, struct link *link) {
         dial(links, link, failure);
 }
 
-static struct link *link_for(struct bzs_links *links, const struct bzs_send_item *item) {
-    enum purpose purpose = item->kind == BZS_SEND_RAFT ? RAFT_OUT : BUS_OUT;
+static struct link *link_for(struct bzs_links *links, const struct bzs_send_item *item,
+                             enum purpose purpose) {
     for (struct link *link = links->newest; link != NULL; link = link->next)
         if (link->purpose == purpose && strcmp(link->connection.address, item->address) == 0)
             return link;
@@ -228,8 +230,8 @@ static void send_queued(struct bzs_links *links, struct link *link) {
         flush_link(links, link, NULL);
 }
 
-void bzs_links_send(struct bzs_links *links, struct bzs_send_item *item) {
-    struct link *link = item != NULL ? link_for(links, item) : NULL;
+static void send_item(struct bzs_links *links, struct bzs_send_item *item, enum purpose purpose) {
+    struct link *link = item != NULL ? link_for(links, item, purpose) : NULL;
     if (link == NULL) {
         free(item);
         return;
@@ -239,12 +241,20 @@ void bzs_links_send(struct bzs_links *links, struct bzs_send_item *item) {
                 "group: the link to %s is congested; dropping published messages", link->connection.address);
     if (link->stage == UNUSED)
         connect_link(links, link);
-    else if (link->purpose == RAFT_OUT)
+    else if (link->purpose != BUS_OUT)
         send_queued(links, link);
     else
         links->has_new_bus_messages = true;
     if (link->queue.first != NULL)
         bzs_send_item_copy_rest(link->queue.last);
+}
+
+void bzs_links_send(struct bzs_links *links, struct bzs_send_item *item) {
+    send_item(links, item, item != NULL && item->kind == BZS_SEND_RAFT ? RAFT_OUT : BUS_OUT);
+}
+
+void bzs_links_ping(struct bzs_links *links, struct bzs_send_item *item) {
+    send_item(links, item, PING_OUT);
 }
 
 /* ---- Incoming connections ---- */

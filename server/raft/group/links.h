@@ -2,9 +2,9 @@
  * @file
  * @brief The network links of a member. They are opened on demand, and closed when they fail or are idle.
  *
- * A link carries messages in one direction, from the side that connected. Raft messages and bus messages use
- * separate links, so that a Raft message never waits for a large bus message. When a link fails, its queued
- * messages are lost. One thread at a time may use the links.
+ * A link carries messages in one direction, from the side that connected. Raft messages, pings and bus
+ * messages use separate links, so that none waits for a large message of another kind. When a link fails, its
+ * queued messages are lost. One thread at a time may use the links.
  */
 #ifndef BLITZDB_SERVER_LINKS_H
 #define BLITZDB_SERVER_LINKS_H
@@ -26,6 +26,8 @@ void bzs_links_close(struct bzs_links *links);
  * sent together by the next bzs_links_wait(). Bytes that the item borrows are needed only during the call.
  */
 void bzs_links_send(struct bzs_links *links, struct bzs_send_item *item);
+/** Sends a Raft message like bzs_links_send(), but on the link for pings. */
+void bzs_links_ping(struct bzs_links *links, struct bzs_send_item *item);
 
 /** Waits for a network event or a wake-up, for at most `timeout_ms`. */
 void bzs_links_wait(struct bzs_links *links, int timeout_ms);
