@@ -44,7 +44,8 @@ static void post(unsigned sender, struct machine *to, struct bzs_slice message, 
         wake(&to->tick, packet->arrival);
 }
 
-/** Queues a message on a connection, and returns the time at which its last byte leaves. */
+/** Queues a message on a connection, and returns the time at which its last byte leaves. Only the body
+ * counts, because real chunks are much larger than simulated ones. */
 static int64_t enqueue(const struct machine *from, struct machine *to, size_t size) {
     int64_t *busy_until = &to->busy_until[from->number];
     if (*busy_until < world.now)
@@ -68,7 +69,7 @@ static void transmit(struct machine *from, const char *address, struct bzs_slice
     counts.messages++;
     invariants_check_message(from, bytes, size);
     to->body_bytes += body.size;
-    const int64_t departure = is_ping ? world.now : enqueue(from, to, size);
+    const int64_t departure = is_ping ? world.now : enqueue(from, to, body.size);
     post(from->number, to, (struct bzs_slice){bytes, size}, departure,
          happens(network.delays_one_in, &counts.late_messages));
     if (happens(network.doubles_one_in, &counts.duplicated_messages))

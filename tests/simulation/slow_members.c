@@ -116,7 +116,7 @@ static void the_backlog_of_a_leader_is_bounded(void) {
     expect(backlog >= 64 * 128 && backlog < 66 * 128, "the leader stops proposing at its limit");
 }
 
-static void a_snapshot_is_fetched_in_bounded_batches(void) {
+static void a_snapshot_is_fetched_with_bounded_memory(void) {
     static const char value[40000];
     for (unsigned i = 0; i < FOUNDERS; i++) {
         machines[i].setup.chunk_bytes = 128;
@@ -133,8 +133,8 @@ static void a_snapshot_is_fetched_in_bounded_batches(void) {
     late->faults.stalled_until[BZS_WORK_SNAPSHOT] = world.now + TIMEOUT;
     world_pass(TIMEOUT / 2);
     const struct bzs_pending_snapshot *pending = &late->process.member->pending;
-    expect(pending->batch_chunks == 8 && !pending->awaits_chunk, "a whole batch has arrived");
-    expect(pending->received.size <= 8 * 128, "at most one batch waits for the disk");
+    expect(pending->received_end == pending->requested_end, "all requested chunks have arrived");
+    expect(pending->received.size == 8 * 128, "one window of chunks waits for the disk");
     world_pass(10 * TIMEOUT);
     expect(late->process.member->snapshot.size > sizeof value, "the snapshot has arrived");
 }
@@ -148,6 +148,6 @@ int main(int argc, char **argv) {
     PLAY(followers_whose_disks_hang_renew_the_lease);
     PLAY(followers_that_cannot_apply_slow_the_leader_down);
     PLAY(the_backlog_of_a_leader_is_bounded);
-    PLAY(a_snapshot_is_fetched_in_bounded_batches);
+    PLAY(a_snapshot_is_fetched_with_bounded_memory);
     return 0;
 }

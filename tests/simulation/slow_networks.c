@@ -136,6 +136,47 @@ static void a_learner_that_is_behind_is_not_promoted(void) {
     expect(view_of(leader)->peers[FOUNDERS].votes, "it votes when it has caught up");
 }
 
+/** Starts the spare machine, and returns the leader once the spare has begun to fetch a large snapshot. */
+static struct machine *begin_fetch(void) {
+    for (unsigned i = 0; i < machine_count; i++) {
+        machines[i].setup.chunk_bytes = CHUNK_BYTES;
+        machines[i].setup.log_bytes = 1024;
+    }
+    struct machine *leader = await_leader();
+    (void)write_value(leader, LARGE_BYTES);
+    world_pass(4 * TIMEOUT);
+    spare->setup.contact_count = FOUNDERS;
+    wake(&spare->tick, world.now);
+    for (int64_t end = world.now + 10 * TIMEOUT; !view_of(spare)->is_loading; world_pass(MS))
+        expect(world.now < end, "the new member fetches a snapshot");
+    return leader;
+}
+
+static void a_distant_member_fetches_many_chunks_at_once(void) {
+    spare->distance = TIMEOUT / 4;
+    (void)begin_fetch();
+    world_pass(2 * TIMEOUT);
+    expect(view_of(spare)->snapshot_bytes > LARGE_BYTES, "17 chunks take fewer than four round trips");
+}
+
+static void a_snapshot_arrives_over_a_very_slow_network(void) {
+    spare->bytes_per_ms = SLOW_BYTES_PER_MS / 5;
+    (void)begin_fetch();
+    world_pass(130 * TIMEOUT);
+    expect(view_of(spare)->snapshot_bytes > LARGE_BYTES, "the snapshot has arrived");
+    spare->bytes_per_ms = 0;
+}
+
+static void a_fetch_resumes_after_an_outage(void) {
+    spare->bytes_per_ms = 8 * SLOW_BYTES_PER_MS;
+    struct machine *leader = begin_fetch();
+    world_pass(TIMEOUT / 2);
+    leader->faults.cut_until[spare->number] = world.now + 10 * TIMEOUT;
+    const uint64_t position = view_of(leader)->applied;
+    world_pass(16 * TIMEOUT);
+    expect_sent_once(spare, position);
+}
+
 int main(int argc, char **argv) {
     world.is_traced = argc > 1 && strcmp(argv[1], "--trace") == 0;
     PLAY(a_saturated_network_keeps_its_leader);
@@ -146,5 +187,8 @@ int main(int argc, char **argv) {
     PLAY(only_a_distant_quorum_gets_pipelined_frames);
     PLAY(a_distant_learner_is_promoted_under_load);
     PLAY(a_learner_that_is_behind_is_not_promoted);
+    PLAY(a_distant_member_fetches_many_chunks_at_once);
+    PLAY(a_snapshot_arrives_over_a_very_slow_network);
+    PLAY(a_fetch_resumes_after_an_outage);
     return 0;
 }

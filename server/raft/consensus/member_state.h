@@ -111,9 +111,9 @@ struct bzs_fsm_work {
 /** The inputs and results of ::BZS_WORK_READ. */
 struct bzs_read_work {
     struct bzs_raft_log_range entries;
-    uint64_t term;        /**< The term in which the entries were read. */
-    uint64_t chunk_to;    /**< The follower that wants the chunk at `offset`, or 0 if entries are read. */
-    uint64_t offset, end; /**< That follower will get further chunks up to `end`. */
+    uint64_t term;     /**< The term in which the entries were read. */
+    uint64_t chunk_to; /**< The follower that wants the chunk at `offset`, or 0 if entries are read. */
+    uint64_t offset;
     struct bzs_fifo chunk;
     int error;
 };
@@ -156,9 +156,7 @@ struct bzs_pending_snapshot {
     int64_t progress_ms;      /**< When a chunk was last requested, received or stored. */
     struct bzs_fifo received; /**< The chunks that wait to be stored. */
     uint64_t received_end;    /**< The offset of the next chunk. */
-    bool awaits_chunk;        /**< The next chunk has been requested. */
-    unsigned batch_chunks;    /**< The number of chunks in the latest request. */
-    int64_t batch_ms;         /**< When that request was sent. */
+    uint64_t requested_end;   /**< The offset of the first chunk that has not been requested. */
 };
 
 /** The timing of the flushes, compared with that of the commits; see slow_disk.h. */

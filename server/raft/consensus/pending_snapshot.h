@@ -12,8 +12,7 @@
 #include "raft/consensus/member_state.h"
 
 /**
- * How many heartbeat intervals the leader waits for a follower that is fetching a snapshot or catching up. A
- * follower waits equally long for the next chunk.
+ * How many heartbeat intervals the leader waits for a follower that is fetching a snapshot or catching up.
  */
 enum { BZS_CATCH_UP_HEARTBEATS = 4 * BZS_ELECTION_HEARTBEATS };
 

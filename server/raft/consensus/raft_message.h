@@ -31,14 +31,9 @@ enum bzs_raft_message_kind {
      * the data in chunks.
      */
     BZS_RAFT_INSTALL_SNAPSHOT,
-    BZS_RAFT_TIMEOUT_NOW, /**< TimeoutNow: the receiver starts an election if its log ends at `index`. */
-    /**
-     * Requests the chunk at `offset` of the snapshot at `index`, and the following chunks that begin before
-     * `position`. Version 0.1.1 neither sets nor reads `position`.
-     */
-    BZS_RAFT_FETCH_CHUNK,
-    /** The chunk at `offset`. The next chunk follows without a request if it begins before `position`. */
-    BZS_RAFT_SNAPSHOT_CHUNK,
+    BZS_RAFT_TIMEOUT_NOW,    /**< TimeoutNow: the receiver starts an election if its log ends at `index`. */
+    BZS_RAFT_FETCH_CHUNK,    /**< Requests the chunk at `offset` of the snapshot at `index`. */
+    BZS_RAFT_SNAPSHOT_CHUNK, /**< The chunk at `offset`. */
     BZS_RAFT_TERM,    /**< Announces that the group exists and gives its current term, and nothing else. */
     BZS_RAFT_JOIN,    /**< An empty member asks to join. */
     BZS_RAFT_REMOVED, /**< The receiver is not in the leader's configuration. */

@@ -157,9 +157,10 @@ bool bzs_replicate_request_chunk(struct bzs_member *member, const struct bzs_raf
         return false;
     struct bzs_peer_state *follower = bzs_member_peer(member, fetch->from);
     follower->progress_ms = member->now_ms;
+    if (follower->fetched_index != fetch->index || follower->fetched_end != fetch->offset)
+        follower->fetched_offset = fetch->offset; /* The request does not continue those that are waiting. */
     follower->fetched_index = fetch->index;
-    follower->fetched_offset = fetch->offset;
-    follower->fetched_end = fetch->position < member->snapshot.size ? fetch->position : member->snapshot.size;
+    follower->fetched_end = fetch->offset + member->setup.chunk_bytes;
     return true;
 }
 
@@ -167,7 +168,6 @@ static void read_chunk(struct bzs_member *member, struct bzs_peer_state *followe
     struct bzs_read_work *work = &member->read_work;
     work->chunk_to = follower->id;
     work->offset = follower->fetched_offset;
-    work->end = follower->fetched_end;
     follower->fetched_offset += member->setup.chunk_bytes;
     if (follower->fetched_offset >= follower->fetched_end)
         follower->fetched_index = 0;
@@ -185,7 +185,6 @@ static void send_chunk(struct bzs_member *member) {
                     (struct bzs_raft_message){.kind = BZS_RAFT_SNAPSHOT_CHUNK,
                                               .to = server->id,
                                               .index = member->snapshot.metadata.index,
-                                              .position = work->end,
                                               .offset = work->offset,
                                               .body = {(const char *)work->chunk.memory, work->chunk.size}});
 }

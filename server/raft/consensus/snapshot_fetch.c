@@ -7,7 +7,12 @@
 #include "raft/consensus/pending_snapshot.h"
 #include "raft/consensus/raft_step.h"
 
-enum { BATCH_CHUNKS_MAX = 8 };
+enum {
+    WINDOW_CHUNKS = 8, /* At most this many chunks are in flight or wait for the disk. */
+    /* A fetch survives an outage of this length, because it would otherwise start again from the beginning.
+     */
+    ABANDON_HEARTBEATS = 60 * BZS_ELECTION_HEARTBEATS,
+};
 
 static bool is_fetching_from(const struct bzs_pending_snapshot *pending,
                              const struct bzs_raft_message *message) {
@@ -21,30 +26,20 @@ static bool is_needed(const struct bzs_member *member, const struct bzs_raft_mes
            bzs_member_entry(member, install->index).term != install->index_term;
 }
 
-static void request_chunks(struct bzs_member *member, unsigned count) {
+/** Requests chunks until the window is full. */
+static void request_chunks(struct bzs_member *member) {
     struct bzs_pending_snapshot *pending = &member->pending;
-    pending->batch_chunks = count;
-    pending->batch_ms = pending->progress_ms = member->now_ms;
-    pending->awaits_chunk = true;
-    bzs_member_send(member, pending->sender_address,
-                    (struct bzs_raft_message){.kind = BZS_RAFT_FETCH_CHUNK,
-                                              .to = pending->install.from,
-                                              .index = pending->install.index,
-                                              .position = pending->received_end +
-                                                          (uint64_t)count * member->setup.chunk_bytes,
-                                              .offset = pending->received_end});
-}
-
-/**
- * Returns the number of chunks for the next batch. A distant follower needs large batches. But heartbeats
- * share the link and are delayed by a batch, so the number is halved when a batch has taken an election
- * timeout.
- */
-static unsigned next_batch_chunks(const struct bzs_member *member) {
-    const unsigned count = member->pending.batch_chunks;
-    if (!bzs_member_is_within(member, member->pending.batch_ms, BZS_ELECTION_HEARTBEATS))
-        return count > 1 ? count / 2 : 1;
-    return count < BATCH_CHUNKS_MAX ? count + 1 : count;
+    const uint64_t chunk_bytes = member->setup.chunk_bytes;
+    const uint64_t window_end = pending->received_end - pending->received.size + WINDOW_CHUNKS * chunk_bytes;
+    for (; pending->requested_end < window_end && pending->requested_end < pending->install.size;
+         pending->requested_end += chunk_bytes) {
+        pending->progress_ms = member->now_ms;
+        bzs_member_send(member, pending->sender_address,
+                        (struct bzs_raft_message){.kind = BZS_RAFT_FETCH_CHUNK,
+                                                  .to = pending->install.from,
+                                                  .index = pending->install.index,
+                                                  .offset = pending->requested_end});
+    }
 }
 
 static void begin_fetch(struct bzs_member *member, const struct bzs_raft_message *install) {
@@ -55,8 +50,7 @@ static void begin_fetch(struct bzs_member *member, const struct bzs_raft_message
     pending->begin_ms = member->now_ms;
     pending->is_canceled = false;
     pending->install = *install;
-    pending->received_end = pending->received.size = pending->batch_chunks = 0;
-    pending->awaits_chunk = false;
+    pending->requested_end = pending->received_end = pending->received.size = 0;
     snprintf(pending->sender_address, sizeof(pending->sender_address), "%s", install->address);
     pending->snapshot.metadata = (struct bzs_raft_snapshot_metadata){install->index,
                                                                      install->index_term,
@@ -72,9 +66,9 @@ void bzs_snapshot_fetch_receive_install(struct bzs_member *member, const struct 
     struct bzs_pending_snapshot *pending = &member->pending;
     pending->install_until_ms = member->now_ms + member->setup.election_ms;
     if (is_fetching_from(pending, install)) {
-        if (pending->awaits_chunk &&
-            !bzs_member_is_within(member, pending->progress_ms, BZS_ELECTION_HEARTBEATS))
-            request_chunks(member, 1);
+        /* This message would have waited behind the chunks, so they or their requests were lost. */
+        if (!bzs_member_is_within(member, pending->progress_ms, BZS_ELECTION_HEARTBEATS))
+            pending->requested_end = pending->received_end;
     } else if (pending->stage != BZS_PENDING_NONE) {
         bzs_fsm_cancel_snapshot(member);
     } else if (member->now_ms >= member->next_snapshot_ms && is_needed(member, install)) {
@@ -84,15 +78,14 @@ void bzs_snapshot_fetch_receive_install(struct bzs_member *member, const struct 
 
 void bzs_snapshot_fetch_receive_chunk(struct bzs_member *member, const struct bzs_raft_message *chunk) {
     struct bzs_pending_snapshot *pending = &member->pending;
-    if (!is_fetching_from(pending, chunk) || !pending->awaits_chunk ||
-        chunk->offset != pending->received_end || chunk->body.size == 0)
+    if (!is_fetching_from(pending, chunk))
         return;
-    /* If memory runs out, the chunk counts as lost, and is requested again. */
-    if (bzs_fifo_push(member->setup.env, &pending->received, chunk->body.data, chunk->body.size) != 0)
-        return;
-    pending->received_end += chunk->body.size;
-    pending->awaits_chunk = pending->received_end < chunk->position;
     pending->progress_ms = member->now_ms;
+    /* If memory runs out, the chunk counts as lost, and is requested again. */
+    if (chunk->offset == pending->received_end && chunk->offset < pending->requested_end &&
+        chunk->body.size > 0 &&
+        bzs_fifo_push(member->setup.env, &pending->received, chunk->body.data, chunk->body.size) == 0)
+        pending->received_end += chunk->body.size;
 }
 
 /** Returns 0 if the fetch should go on, or the errno with which it ends. */
@@ -102,7 +95,7 @@ static int check_fetch(struct bzs_member *member) {
     if (error != 0)
         return error;
     if (!is_needed(member, &pending->install) || bzs_member_is_elected(member) ||
-        !bzs_member_is_within(member, pending->progress_ms, BZS_CATCH_UP_HEARTBEATS))
+        !bzs_member_is_within(member, pending->progress_ms, ABANDON_HEARTBEATS))
         return ECANCELED;
     const bool is_complete = pending->snapshot.size >= pending->install.size;
     return !is_complete || pending->snapshot.checksum == pending->install.checksum ? 0 : EBADMSG;
@@ -126,10 +119,9 @@ static void continue_fetch(struct bzs_member *member, bool has_stored) {
         return;
     }
     const bool is_complete = pending->snapshot.size >= pending->install.size;
-    if (!pending->awaits_chunk && pending->received_end < pending->install.size)
-        request_chunks(member, next_batch_chunks(member));
     if (!is_complete && pending->received.size > 0)
         store_received(member);
+    request_chunks(member);
     /*
      * Only a follower publishes the snapshot, because a candidate could be elected before its log is
      * replaced. The hard state must be synced too, so that the snapshot's term is on disk first.

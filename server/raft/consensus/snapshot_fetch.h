@@ -3,7 +3,8 @@
  * @brief InstallSnapshot on a follower (thesis, section 5.1).
  *
  * In the thesis the leader pushes the chunks. Here InstallSnapshot only announces the snapshot, and the
- * follower requests the chunks in batches. It stores one batch while the next one arrives.
+ * follower requests the chunks itself. It keeps several requests in flight, so that a distant leader can send
+ * without pauses.
  */
 #ifndef BLITZDB_SERVER_SNAPSHOT_FETCH_H
 #define BLITZDB_SERVER_SNAPSHOT_FETCH_H
