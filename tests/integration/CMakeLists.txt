@@ -305,6 +305,8 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             blitzdb_add_script(integration 600 sharding_partitions ${run} replication/sharding_partitions.py
                                $<TARGET_FILE:blitzdb-server> --tls=$<BOOL:${BLITZDB_HAS_TLS}>)
         endif()
+        blitzdb_add_script(integration 300 group_congestion ${run} replication/group_congestion.py
+                           $<TARGET_FILE:blitzdb-server>)
         blitzdb_add_script(integration 300 group_links ${run} replication/group_links.py $<TARGET_FILE:blitzdb-server>
                            $<$<BOOL:${BLITZDB_HAS_TLS}>:tls>)
     endif()

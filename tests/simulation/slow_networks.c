@@ -161,8 +161,10 @@ static void a_distant_member_fetches_many_chunks_at_once(void) {
 
 static void a_snapshot_arrives_over_a_very_slow_network(void) {
     spare->bytes_per_ms = SLOW_BYTES_PER_MS / 5;
-    (void)begin_fetch();
-    world_pass(130 * TIMEOUT);
+    const struct bzs_raft_peer *peer = &view_of(begin_fetch())->peers[FOUNDERS];
+    for (int i = 0; i < 40; i++, world_pass(TIMEOUT))
+        expect(peer->silent_ms < TIMEOUT / MS, "the member does not seem to be down");
+    world_pass(60 * TIMEOUT);
     expect(view_of(spare)->snapshot_bytes > LARGE_BYTES, "the snapshot has arrived");
     spare->bytes_per_ms = 0;
 }
