@@ -7,7 +7,7 @@
 
 struct dump_job {
     blitzdb_dump_options options;
-    struct bzd_rdb_summary summary;
+    uint32_t type;
     struct bzd_rdb_payload payload;
     int64_t expire_at_ms;
 };
@@ -15,38 +15,22 @@ struct dump_job {
 /** Records the type and the expiry of the key, and serializes the value if it is a string. */
 static void inspect_entry(void *user, const blitzdb_view_entry *entry) {
     struct dump_job *job = user;
-    job->summary.type = entry->type;
+    job->type = entry->type;
     job->expire_at_ms = entry->expire_at_ms;
-    if (entry->type != BLITZDB_TYPE_STRING)
-        return;
-    bzd_rdb_payload_begin(&job->payload, &job->summary);
-    (void)bzd_rdb_payload_add(&job->payload,
-                              &(blitzdb_element){.data = entry->value, .size = entry->value_size});
-}
-
-static blitzdb_status visit_all(blitzdb *value, blitzdb_element_fn see, void *user) {
-    return blitzdb_collection_range(value, NULL, 0, BLITZDB_TYPE_NONE, NULL, see, user, NULL);
+    if (entry->type == BLITZDB_TYPE_STRING)
+        bzd_rdb_payload_of_text(&job->payload, entry->type, entry->value, entry->value_size);
 }
 
 static blitzdb_status dump_value(struct dump_job *job, blitzdb *value) {
-    blitzdb_status status = blitzdb_type_of(value, NULL, 0, &job->summary.type);
-    if (status == BLITZDB_OK && job->summary.type == BLITZDB_TYPE_STREAM)
-        return bzd_rdb_stream_write(&job->payload, value, &job->options);
-    if (status == BLITZDB_OK && job->summary.type == BLITZDB_TYPE_JSON)
-        return bzd_rdb_payload_of_json(&job->payload, value);
-    if (status == BLITZDB_OK && bzd_value_has_deadlines(&value->scope->value->value))
-        status = visit_all(value, bzd_rdb_summary_add, &job->summary);
-    else if (status == BLITZDB_OK)
-        job->summary.count = bzd_value_count(&value->scope->value->value);
+    blitzdb_rdb_key key = {.collection = value};
+    const blitzdb_status status = blitzdb_type_of(value, NULL, 0, &key.type);
     if (status != BLITZDB_OK)
         return status;
-    if (job->summary.count == 0)
-        return BLITZDB_NOT_FOUND;
-    bzd_rdb_payload_begin(&job->payload, &job->summary);
-    if (job->summary.type != BLITZDB_TYPE_LIST && job->summary.type != BLITZDB_TYPE_SET)
-        return visit_all(value, bzd_rdb_payload_add, &job->payload);
-    bzd_rdb_payload_add_names(&job->payload, value->scope->value->value.trees);
-    return BLITZDB_OK;
+    if (key.type == BLITZDB_TYPE_STREAM)
+        return bzd_rdb_stream_write(&job->payload, value, &job->options);
+    if (key.type == BLITZDB_TYPE_JSON)
+        return bzd_rdb_payload_of_json(&job->payload, value);
+    return bzd_rdb_payload_of_elements(&job->payload, &key, bzd_rdb_newest_version(job->options.flags));
 }
 
 /**
@@ -56,11 +40,11 @@ static blitzdb_status dump_value(struct dump_job *job, blitzdb *value) {
 static blitzdb_status try_key(struct dump_job *job, blitzdb *db, const void *key, size_t key_size) {
     blitzdb_value *value = NULL;
     blitzdb_status status = blitzdb_view(db, 1, &key, &key_size, inspect_entry, job);
-    if (status != BLITZDB_OK || job->summary.type == BLITZDB_TYPE_STRING)
+    if (status != BLITZDB_OK || job->type == BLITZDB_TYPE_STRING)
         return status;
-    if (job->summary.type == BLITZDB_TYPE_NONE)
+    if (job->type == BLITZDB_TYPE_NONE)
         return BLITZDB_NOT_FOUND;
-    status = blitzdb_value_freeze(db, key, key_size, job->summary.type, &value);
+    status = blitzdb_value_freeze(db, key, key_size, job->type, &value);
     if (status == BLITZDB_OK)
         status = dump_value(job, blitzdb_value_handle(value));
     blitzdb_value_destroy(value);
@@ -97,7 +81,6 @@ blitzdb_status blitzdb_dump(blitzdb *db, const void *key, size_t key_size,
     if (status != BLITZDB_OK)
         return status;
     job.payload.env = &db->core->env;
-    job.summary.is_for_valkey = (job.options.flags & BLITZDB_DUMP_FOR_VALKEY) != 0;
     status = dump_key(&job, db, key, key_size);
     if (status == BLITZDB_OK)
         status = bzd_rdb_payload_end(&job.payload, payload_out, size_out);

@@ -11,10 +11,8 @@ blitzdb_status blitzdb_rdb_verify(const void *payload, size_t size, blitzdb_rdb_
         return BLITZDB_CORRUPT;
     const uint8_t *bytes = payload;
     const size_t body_size = size - BLITZDB_RDB_FOOTER_SIZE;
-    struct bzd_rdb_cursor footer =
-        bzd_rdb_cursor_of(bzd_slice_of(bytes + body_size, BLITZDB_RDB_FOOTER_SIZE));
-    const uint32_t version = (uint32_t)bzd_rdb_take_number(&footer, 2);
-    if (bzd_rdb_take_number(&footer, 8) != blitzdb_rdb_crc(0, payload, size - 8))
+    const uint32_t version = bzd_load_u16(bytes + body_size);
+    if (bzd_load_u64(bytes + size - 8) != blitzdb_rdb_crc(0, payload, size - 8))
         return BLITZDB_CORRUPT;
     *value_out = body_size > 0 ? (blitzdb_rdb_value){bytes + 1, body_size - 1, bytes[0], version}
                                : (blitzdb_rdb_value){bytes, 0, UINT8_MAX, version};
@@ -44,13 +42,8 @@ blitzdb_status blitzdb_rdb_encode(const blitzdb_env *env, uint32_t type, size_t 
     if (flags > BLITZDB_DUMP_FOR_VALKEY || payload_out == NULL || size_out == NULL ||
         bzd_env_complete(env, &complete) != BLITZDB_OK)
         return BLITZDB_INVALID;
-    struct bzd_rdb_summary summary = {.type = type, .is_for_valkey = flags != 0};
-    blitzdb_status status = bzd_rdb_summary_add_all(&summary, count, elements);
-    if (status != BLITZDB_OK)
-        return status;
     struct bzd_rdb_payload payload = {.env = &complete};
-    bzd_rdb_payload_begin(&payload, &summary);
-    for (size_t i = 0; i < count; i++)
-        (void)bzd_rdb_payload_add(&payload, &elements[i]);
-    return bzd_rdb_payload_end(&payload, payload_out, size_out);
+    const blitzdb_rdb_key key = {.type = type, .count = count, .elements = elements};
+    const blitzdb_status status = bzd_rdb_payload_of_elements(&payload, &key, bzd_rdb_newest_version(flags));
+    return status == BLITZDB_OK ? bzd_rdb_payload_end(&payload, payload_out, size_out) : status;
 }

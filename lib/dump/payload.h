@@ -28,13 +28,6 @@ struct bzd_rdb_summary {
     bool is_for_valkey;  /**< Valkey has its own encoding for fields that expire. */
 };
 
-/** Adds an element to a summary. It is a ::blitzdb_element_fn. */
-int bzd_rdb_summary_add(void *summary, const blitzdb_element *element);
-
-/** Checks the elements of a value that is not a stream, and adds them to a summary that has their type. */
-blitzdb_status bzd_rdb_summary_add_all(struct bzd_rdb_summary *summary, size_t count,
-                                       const blitzdb_element elements[]);
-
 enum { BZD_RDB_OUTPUT_SIZE = 4096 };
 
 /** The destination to which one key of an RDB file is written. */
@@ -46,7 +39,7 @@ struct bzd_rdb_output {
     bool is_canceled;
 };
 
-/** A payload that is being written. The caller sets `env` and `output` before it begins the payload. */
+/** A payload that is being written. The caller sets `env` and `output`, and zeroes the rest. */
 struct bzd_rdb_payload {
     const blitzdb_env *env;
     char *data; /**< NULL after an allocation or the output has failed */
@@ -59,17 +52,25 @@ struct bzd_rdb_payload {
     uint32_t losses;               /**< ::blitzdb_rdb_loss */
 };
 
-void bzd_rdb_payload_begin(struct bzd_rdb_payload *payload, const struct bzd_rdb_summary *summary);
-
 /** Begins a payload with only its encoding. The caller writes the value with the functions below. */
 void bzd_rdb_payload_begin_as(struct bzd_rdb_payload *payload, enum bzd_rdb_encoding encoding,
                               unsigned version);
 
-/** Writes the next element, or the string. It is a ::blitzdb_element_fn. */
-int bzd_rdb_payload_add(void *payload, const blitzdb_element *element);
-struct bzd_tree;
-/** Adds all elements of a list or a set that is not empty. Small integers are never converted to text. */
-void bzd_rdb_payload_add_names(struct bzd_rdb_payload *payload, const struct bzd_tree *tree);
+/**
+ * Begins the payload and writes the elements or the collection of `key`. A collection must not be a stream or
+ * a JSON document. `version` is the newest version that the reader knows. Returns NOT_FOUND if the collection
+ * is empty.
+ */
+blitzdb_status bzd_rdb_payload_of_elements(struct bzd_rdb_payload *payload, const blitzdb_rdb_key *key,
+                                           uint32_t version);
+
+/** Returns the newest version for a reader that is described by ::blitzdb_dump_flags. */
+static inline uint32_t bzd_rdb_newest_version(unsigned flags) {
+    return (flags & BLITZDB_DUMP_FOR_VALKEY) != 0 ? BLITZDB_RDB_VALKEY_9 : BLITZDB_RDB_REDIS_8_8;
+}
+
+/** Begins the payload and writes a string or the text of a JSON document, as `type` says. */
+void bzd_rdb_payload_of_text(struct bzd_rdb_payload *payload, uint32_t type, const void *data, size_t size);
 
 /**
  * Begins the payload and writes the JSON document in `document`, which is the handle of a ::blitzdb_value.
@@ -93,5 +94,19 @@ void bzd_rdb_put_bytes(struct bzd_rdb_payload *payload, const void *data, size_t
 void bzd_rdb_put_number(struct bzd_rdb_payload *payload, uint64_t number, unsigned size);
 void bzd_rdb_put_length(struct bzd_rdb_payload *payload, uint64_t length);
 void bzd_rdb_put_string(struct bzd_rdb_payload *payload, const void *data, size_t size);
+
+static inline bool bzd_rdb_has_room(const struct bzd_rdb_payload *payload, size_t size) {
+    return payload->data != NULL && size <= payload->capacity - payload->size;
+}
+
+/** Copies a short string. For memcpy(), gcc would use `rep movs`, which is slow to start. */
+static inline void bzd_rdb_copy(void *to, const void *from, size_t size) {
+    memmove(to, from, size);
+}
+
+/** Parses an integer. Most other text is rejected by its first byte, without a call. */
+static inline bool bzd_rdb_is_integer(struct bzd_slice text, int64_t *number_out) {
+    return text.size > 0 && *(const uint8_t *)text.data <= '9' && bzd_parse_integer(text, number_out);
+}
 
 #endif

@@ -148,11 +148,7 @@ blitzdb_stream_info bzd_rows_info(const struct bzd_value *stream) {
                                  .max_removed_id = head.max_removed_id};
 }
 
-/**
- * Returns how many entries were ever added up to and including `id`, or -1 if that is unknown. The count is
- * known for the last id. It is also known for ids up to the first entry, unless a later entry was deleted.
- */
-static int64_t added_up_to(const blitzdb_stream_info *info, blitzdb_stream_id id) {
+int64_t bzd_stream_added_up_to(const blitzdb_stream_info *info, blitzdb_stream_id id) {
     if (!bzd_id_is_less(id, info->last_id))
         return bzd_id_is_less(info->last_id, id) ? -1 : (int64_t)info->added;
     if (bzd_id_is_less(info->first_id, id) || !bzd_id_is_less(info->max_removed_id, info->first_id))
@@ -173,14 +169,15 @@ int64_t bzd_group_count_read(const struct bzd_stream_group *group, const blitzdb
                              blitzdb_stream_id id) {
     if (can_count_on(group, info) && !bzd_id_is_less(group->last_id, info->first_id))
         return (int64_t)((uint64_t)group->entries_read + 1);
-    return added_up_to(info, id);
+    return bzd_stream_added_up_to(info, id);
 }
 
 int64_t bzd_group_lag(const struct bzd_stream_group *group, const blitzdb_stream_info *info) {
     if (info->length == 0 || (bzd_id_is_less(group->last_id, info->first_id) &&
                               bzd_id_is_less(info->max_removed_id, info->first_id)))
         return (int64_t)info->length;
-    const int64_t read = can_count_on(group, info) ? group->entries_read : added_up_to(info, group->last_id);
+    const int64_t read =
+        can_count_on(group, info) ? group->entries_read : bzd_stream_added_up_to(info, group->last_id);
     return read >= 0 ? (int64_t)(info->added - (uint64_t)read) : -1;
 }
 
@@ -253,10 +250,12 @@ bool bzd_rows_next(struct bzd_rows *rows) {
 
 void bzd_entry_of_row(const struct bzd_value *stream, const blitzdb_element *row,
                       struct bzd_stream_entry *entry) {
-    struct bzd_cursor cursor = bzd_cursor_over(bzd_row_value(row));
-    const uint64_t number = bzd_cursor_u8(&cursor);
+    const unsigned number = bzd_row_list_number(row), number_size = row->value_size > 0;
+    entry->values = bzd_slice_of((const uint8_t *)row->value + number_size, row->value_size - number_size);
     if (number == 0) {
+        struct bzd_cursor cursor = bzd_cursor_over(entry->values);
         entry->list = bzd_cursor_sized(&cursor, BLITZDB_SIZE_MAX);
+        entry->values = bzd_slice_of(cursor.at, bzd_cursor_left(&cursor));
         /* The lists follow the head row, so the number of a list is its rank. */
     } else if (number != entry->list_number) {
         struct bzd_decoded list;
@@ -265,7 +264,6 @@ void bzd_entry_of_row(const struct bzd_value *stream, const blitzdb_element *row
     }
     entry->id = bzd_row_id(bzd_element_name(row), 0);
     entry->list_number = number;
-    entry->values = bzd_slice_of(cursor.at, bzd_cursor_left(&cursor));
 }
 
 int bzd_stream_entry_show(const struct bzd_stream_entry *entry, blitzdb_stream_entry_fn see, void *user) {

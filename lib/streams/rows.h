@@ -111,6 +111,11 @@ blitzdb_stream_id bzd_rows_last_entry_id(const struct bzd_value *stream);
 
 /** Returns the stream's information, without the number of consumer groups. */
 blitzdb_stream_info bzd_rows_info(const struct bzd_value *stream);
+/**
+ * Returns how many entries were ever added up to and including `id`, or -1 if that is unknown. The count is
+ * known for the last id. It is also known for ids up to the first entry, unless a later entry was deleted.
+ */
+int64_t bzd_stream_added_up_to(const blitzdb_stream_info *info, blitzdb_stream_id id);
 /** Returns the new `entries_read` of a consumer group to which the entry `id` is delivered next. */
 int64_t bzd_group_count_read(const struct bzd_stream_group *group, const blitzdb_stream_info *info,
                              blitzdb_stream_id id);
@@ -173,16 +178,15 @@ struct bzd_stream_entry {
     struct bzd_slice list, values;
 };
 
+/** Returns the number of the shared field list of an entry's row, or 0 if the row contains its list. */
+static inline unsigned bzd_row_list_number(const blitzdb_element *row) {
+    return row->value_size > 0 ? *(const uint8_t *)row->value : 0;
+}
+
 /** Decodes an entry. `entry` must be zeroed, or hold the entry that was last read from the same stream. */
 void bzd_entry_of_row(const struct bzd_value *stream, const blitzdb_element *row,
                       struct bzd_stream_entry *entry);
 /** Passes an entry to `see`, and returns its result. */
 int bzd_stream_entry_show(const struct bzd_stream_entry *entry, blitzdb_stream_entry_fn see, void *user);
-
-/** Returns the encoded names of the fields that are left in an entry from bzd_stream_entry_show(). */
-static inline struct bzd_slice bzd_stream_entry_names(const blitzdb_stream_entry *entry) {
-    const uint8_t *begin = entry->opaque[0], *end = entry->opaque[1];
-    return bzd_slice_of(begin, (size_t)(end - begin));
-}
 
 #endif
