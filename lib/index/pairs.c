@@ -162,7 +162,7 @@ void bzd_pairs_release(struct bzd_pairs *root, const blitzdb_env *env) {
     bzd_free(env, root);
 }
 
-struct bzd_pairs *bzd_pairs_free_step(struct bzd_pairs *root, const blitzdb_env *env) {
+__attribute__((cold)) struct bzd_pairs *bzd_pairs_free_step(struct bzd_pairs *root, const blitzdb_env *env) {
     if (!root->is_leaf && !root->below->children[0]->is_leaf) {
         if (bzd_pairs_free_step(root->below->children[root->count - 1], env) == NULL)
             root->count--;
@@ -173,7 +173,7 @@ struct bzd_pairs *bzd_pairs_free_step(struct bzd_pairs *root, const blitzdb_env 
     return NULL;
 }
 
-static struct bzd_pairs *create_node(struct bzd_pair_memory *memory, bool is_leaf) {
+static __attribute__((cold)) struct bzd_pairs *create_node(struct bzd_pair_memory *memory, bool is_leaf) {
     struct bzd_pairs *node = bzd_alloc_zeroed(memory->env, size_of_node(is_leaf));
     if (node == NULL)
         return NULL;
@@ -188,7 +188,7 @@ static void destroy_node(struct bzd_pair_memory *memory, struct bzd_pairs *node)
     bzd_free(memory->env, node);
 }
 
-static bool copy_shared(struct bzd_pairs **link, const blitzdb_env *env) {
+static __attribute__((cold)) bool copy_shared(struct bzd_pairs **link, const blitzdb_env *env) {
     struct bzd_pairs *node = *link, *copy = bzd_alloc(env, size_of_node(node->is_leaf));
     if (copy == NULL)
         return false;
@@ -249,7 +249,8 @@ static __attribute__((cold)) bool rebalance(struct bzd_pairs *node, unsigned slo
 }
 
 /** Makes room in a full child that has no other owner. */
-static bool make_room(struct bzd_pairs *node, unsigned slot, struct bzd_pair_memory *memory) {
+static __attribute__((cold)) bool make_room(struct bzd_pairs *node, unsigned slot,
+                                            struct bzd_pair_memory *memory) {
     struct bzd_pairs **children = node->below->children;
     if (slot > 0 && children[slot - 1]->count <= WIDTH - ROOM_MIN)
         return rebalance(node, slot - 1, memory, false);

@@ -253,8 +253,8 @@ bool bzd_leaf_can_merge(const struct bzd_text_node *left, const struct bzd_text_
     return left->count + right->count <= CELLS_MAX * 2 / 3;
 }
 
-bool bzd_leaf_append(struct bzd_text_node **link, struct bzd_text_memory *memory,
-                     const struct bzd_text_node *right) {
+__attribute__((cold)) bool bzd_leaf_append(struct bzd_text_node **link, struct bzd_text_memory *memory,
+                                           const struct bzd_text_node *right) {
     uint32_t *gap = open_gap(link, memory, (*link)->count, right->count);
     if (gap != NULL)
         memcpy(gap, cells_of(right), (size_t)right->count * CELL);

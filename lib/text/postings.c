@@ -131,7 +131,7 @@ static void note_first(struct bzd_text_node *node, unsigned slot) {
     *summary = (struct summary){{key.head[0], key.head[1]}, key.posting, summary->count};
 }
 
-static void summarize(struct bzd_text_node *node, unsigned slot) {
+static __attribute__((cold)) void summarize(struct bzd_text_node *node, unsigned slot) {
     const struct bzd_text_node *child = bzd_text_node_children(node)[slot];
     summaries_of(node)[slot].count =
         child->height > 0 ? count_before(child, child->count) : bzd_leaf_rank(child, NULL);
@@ -140,7 +140,8 @@ static void summarize(struct bzd_text_node *node, unsigned slot) {
 
 /** Moves the children of `from`, from `begin` to the last, so that they follow the first `at` children of
  * `to`. */
-static void move_children(struct bzd_text_node *to, unsigned at, struct bzd_text_node *from, unsigned begin) {
+static __attribute__((cold)) void move_children(struct bzd_text_node *to, unsigned at,
+                                                struct bzd_text_node *from, unsigned begin) {
     const size_t count = from->count - begin;
     memmove(bzd_text_node_children(to) + at, bzd_text_node_children(from) + begin,
             count * sizeof(struct bzd_text_node *));
@@ -154,7 +155,8 @@ static bool is_full(const struct bzd_text_node *node, struct bzd_slice word) {
 }
 
 /** Splits a child, which must not be shared. Returns false if there is no memory. */
-static bool split(struct bzd_text_node *node, unsigned slot, struct bzd_text_memory *memory) {
+static __attribute__((cold)) bool split(struct bzd_text_node *node, unsigned slot,
+                                        struct bzd_text_memory *memory) {
     struct bzd_text_node **children = bzd_text_node_children(node);
     struct bzd_text_node *right = node->height > 1
                                       ? bzd_text_node_create(memory, sizeof(struct inner), node->height - 1u)
@@ -170,13 +172,15 @@ static bool split(struct bzd_text_node *node, unsigned slot, struct bzd_text_mem
     return true;
 }
 
-static void drop_child(struct bzd_text_node *node, unsigned slot, struct bzd_text_memory *memory) {
+static __attribute__((cold)) void drop_child(struct bzd_text_node *node, unsigned slot,
+                                             struct bzd_text_memory *memory) {
     bzd_text_node_destroy(memory, bzd_text_node_children(node)[slot]);
     move_children(node, slot, node, slot + 1);
 }
 
 /** Merges a child with the next one if both are small. If memory runs out, they are not merged. */
-static void merge(struct bzd_text_node *node, unsigned slot, struct bzd_text_memory *memory) {
+static __attribute__((cold)) void merge(struct bzd_text_node *node, unsigned slot,
+                                        struct bzd_text_memory *memory) {
     struct bzd_text_node **pair = bzd_text_node_children(node) + slot;
     const bool are_small = node->height > 1 ? pair[0]->count + pair[1]->count <= WIDTH * 2 / 3
                                             : bzd_leaf_can_merge(pair[0], pair[1]);
