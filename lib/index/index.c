@@ -404,8 +404,22 @@ static void update_document(struct bzd_index *index, const uint8_t *before, cons
         bzd_observers_count(index->all->lock.store, index->memory.bytes + text->memory.bytes - bytes);
     if (!is_done)
         bzd_index_fail(index);
-    else if (index->trees[index->field_count] == NULL) /* The document table does not shrink by itself. */
+    else if (index->trees[index->field_count] == NULL)
         clear_text(text, index->all->lock.store, false);
+}
+
+/** Does one step of compacting the document table (text/documents.h). */
+static void compact_documents(struct bzd_index *index) {
+    struct bzd_text_index *text = &index->text;
+    const uint64_t bytes = text->memory.bytes;
+    const uint8_t *moved = bzd_documents_compact(&text->state.documents, &text->memory,
+                                                 bzd_pairs_count(index->trees[index->field_count]));
+    if (moved != NULL) {
+        update_document(index, moved, NULL, NULL);
+        update_document(index, NULL, moved, moved);
+    } else if (text->memory.bytes != bytes) {
+        bzd_observers_count(index->all->lock.store, text->memory.bytes - bytes);
+    }
 }
 
 /** Returns `entry`, which may be NULL, if it satisfies the filter of the index, and otherwise NULL. */
@@ -440,10 +454,13 @@ void bzd_index_plan_update(struct bzd_index *index, struct bzd_pair_changes *cha
     if (after == NULL)
         address = NULL;
     update_fields(index, changes, before, after, address);
-    if (index->text.state.fields != 0)
+    if (index->text.state.fields != 0) {
         update_document(index, before, after, address);
-    else if (index->key_list_field == rest)
+        if (after == NULL)
+            compact_documents(index);
+    } else if (index->key_list_field == rest) {
         replace_pair(index, changes, rest, (struct bzd_pair){0, before}, (struct bzd_pair){0, address});
+    }
     replace_pair(index, changes, rest + 1, deadline_of(index, before, before),
                  deadline_of(index, after, address));
 }

@@ -1,4 +1,4 @@
-/** The table is a radix tree, which grows at its end. */
+/** The table is a radix tree, which grows and shrinks at its end. */
 #include "text/documents.h"
 
 static struct bzd_text_node *create_node(struct bzd_text_memory *memory, unsigned height) {
@@ -44,6 +44,11 @@ static struct bzd_document_page *own_page(struct bzd_text_node **link, struct bz
     return NULL;
 }
 
+static void advance_gap(struct bzd_documents *documents) {
+    while (documents->gap < documents->end && bzd_documents_entry(documents, documents->gap) != NULL)
+        documents->gap++;
+}
+
 bool bzd_documents_set(struct bzd_documents *documents, struct bzd_text_memory *memory, uint32_t number,
                        const uint8_t *entry, struct bzd_document_stats stats) {
     const unsigned slot = number % BZD_DOCUMENT_PAGE_SIZE;
@@ -55,15 +60,49 @@ bool bzd_documents_set(struct bzd_documents *documents, struct bzd_text_memory *
         documents->length -= page->slots[slot].stats.length;
     else if (number == documents->end)
         documents->end++;
-    else
+    else if (number < documents->gap)
         documents->first_free = page->slots[slot].next_free;
     page->entries[slot] = entry;
     if (entry != NULL) {
         page->slots[slot].stats = stats;
         documents->length += stats.length;
-    } else {
+        advance_gap(documents);
+    } else if (number < documents->gap) {
         page->slots[slot].next_free = documents->first_free;
         documents->first_free = number + 1;
     }
     return true;
+}
+
+/** Frees the last page of a subtree, whose path must not be shared. Returns true if `node` was freed too. */
+static bool drop_last_page(struct bzd_text_node *node, struct bzd_text_memory *memory) {
+    if (node->height > 0 &&
+        (!drop_last_page(bzd_text_node_children(node)[node->count - 1], memory) || --node->count > 0))
+        return false;
+    bzd_text_node_destroy(memory, node);
+    return true;
+}
+
+const uint8_t *bzd_documents_compact(struct bzd_documents *documents, struct bzd_text_memory *memory,
+                                     uint64_t count) {
+    enum { SPARSE_SHARE = 8 }; /* A move indexes a text again, so compaction waits until few are left. */
+    if (documents->gap == documents->end && count < documents->end / SPARSE_SHARE) {
+        documents->gap = documents->first_free = 0;
+        advance_gap(documents);
+    }
+    for (; documents->gap < documents->end; documents->end--) {
+        const uint32_t last = documents->end - 1;
+        const uint8_t *entry = bzd_documents_entry(documents, last);
+        if (entry != NULL)
+            return entry;
+        if (last % BZD_DOCUMENT_PAGE_SIZE != 0)
+            continue;
+        /* A step frees at most one page. If memory runs out, the next step tries again. */
+        if (own_page(&documents->root, memory, last >> BZD_DOCUMENT_PAGE_BITS) != NULL) {
+            (void)drop_last_page(documents->root, memory);
+            documents->end--;
+        }
+        break;
+    }
+    return NULL;
 }

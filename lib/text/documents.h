@@ -5,6 +5,9 @@
  * Every key of the index is a *document* with a small number, which is all that postings store. The table
  * maps the number to the key's entry and to the statistics that scores need. The numbers of removed documents
  * are reused.
+ *
+ * Memory and query costs depend on the highest number, so a sparse table is compacted. Compaction forgets the
+ * list of unused numbers, and then moves the last document to the first gap until no gap is left.
  */
 #ifndef BZD_DOCUMENTS_H
 #define BZD_DOCUMENTS_H
@@ -34,7 +37,8 @@ struct bzd_document_page {
 /** A zeroed table is empty. */
 struct bzd_documents {
     struct bzd_text_node *root;
-    uint32_t end;        /**< All numbers are below this one. */
+    uint32_t end; /**< All numbers are below this one. */
+    uint32_t gap; /**< the first unused number that is not in the list; below `end` during compaction */
     uint32_t first_free; /**< the head of the list of unused numbers, plus 1; 0 if the list is empty */
     uint64_t length;     /**< the sum of all lengths */
 };
@@ -63,7 +67,7 @@ static inline struct bzd_document_stats bzd_documents_stats(const struct bzd_doc
 
 /** Returns the number that the next new document must get. */
 static inline uint32_t bzd_documents_next(const struct bzd_documents *documents) {
-    return documents->first_free != 0 ? documents->first_free - 1 : documents->end;
+    return documents->first_free != 0 ? documents->first_free - 1 : documents->gap;
 }
 
 /**
@@ -72,5 +76,13 @@ static inline uint32_t bzd_documents_next(const struct bzd_documents *documents)
  */
 bool bzd_documents_set(struct bzd_documents *documents, struct bzd_text_memory *memory, uint32_t number,
                        const uint8_t *entry, struct bzd_document_stats stats);
+
+/**
+ * Does one step of compaction if the table needs it. `count` is the number of documents, and may be 0 only
+ * if the table is zeroed. Returns NULL, or an entry that the caller must remove and add again to give it a
+ * lower number.
+ */
+const uint8_t *bzd_documents_compact(struct bzd_documents *documents, struct bzd_text_memory *memory,
+                                     uint64_t count);
 
 #endif

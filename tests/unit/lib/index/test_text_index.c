@@ -513,3 +513,54 @@ Test(text, an_ordered_scan_gives_up_if_the_matches_are_at_its_end) {
     for (; oldest.effort <= 1500; oldest.effort += 1500) /* Without an effort, rows are emitted at once. */
         cr_assert_str_eq(run("@tag:{open}", oldest), "1:1 2:2 4500:4500 4501:4501");
 }
+
+enum { PEAK_KEYS = 20000, KEPT_KEYS = 3 };
+
+/** Adds many keys, and deletes all but the last three in an order that `stride` determines. */
+static void grow_and_shrink(unsigned stride) {
+    char key[16];
+    for (unsigned i = 0; i < PEAK_KEYS; i++) {
+        (void)snprintf(key, sizeof key, "%u", i);
+        put(key, "body", i % 2 == 0 ? "fox" : "hen hen");
+    }
+    for (unsigned i = 0; i < PEAK_KEYS; i++) {
+        const unsigned number = i * stride % PEAK_KEYS;
+        const size_t size = (size_t)snprintf(key, sizeof key, "%u", number);
+        if (number < PEAK_KEYS - KEPT_KEYS && blitzdb_del(db, key, size) != BLITZDB_OK)
+            cr_assert_fail();
+    }
+}
+
+/** The document table follows the live keys, whether they are deleted forwards, backwards or scattered. */
+Test(text, the_document_table_shrinks) {
+    const unsigned strides[] = {1, PEAK_KEYS - 1, 7919};
+    for (size_t i = 0; i < LENGTH(strides); i++) {
+        OK(blitzdb_flush_all(db));
+        grow_and_shrink(strides[i]);
+
+        cr_assert_lt(describe().memory_bytes, PEAK_KEYS);
+        cr_assert_str_eq(scores("~hen", BLITZDB_SCORER_DISMAX), "19997:2 19999:2 19998:0");
+    }
+}
+
+static int churn_and_add_row(void *user, const blitzdb_row *row) {
+    if (((struct rows *)user)->count == 0)
+        grow_and_shrink(1);
+    return add_row(user, row);
+}
+
+/** Compaction does not free the pages that a running query shares. */
+Test(text, a_query_outlives_compaction) {
+    static struct rows rows;
+    const blitzdb_query query = {sizeof query, .index = "i"};
+    char key[16];
+    for (unsigned i = 0; i < PEAK_KEYS; i++) {
+        (void)snprintf(key, sizeof key, "%u", i);
+        put(key, "body", i % 1000 == 0 ? "owl" : "fox");
+    }
+
+    OK(blitzdb_search_run(db, &query, "owl", 3, NULL, churn_and_add_row, &rows));
+
+    cr_assert_eq(rows.count, PEAK_KEYS / 1000);
+    cr_assert_str_eq(found("owl|fox"), "19998");
+}
