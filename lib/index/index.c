@@ -191,16 +191,23 @@ static void count_failure(struct bzd_index *index, struct bzd_pair_changes *chan
 }
 
 /**
- * Records in `list_fields` that a field has had a value other than exactly one word. Setting the bit needs
- * the exclusive lock, so for a parallel write this only marks the plan as incomplete.
+ * Updates `list_counts` and `list_fields` for an added or removed value that is not exactly one word. That
+ * needs the exclusive lock, so for a parallel write this only marks the plan as incomplete.
  */
-static void note_list(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field) {
-    if ((index->list_fields >> field & 1) != 0)
+static void count_list(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field, bool adds) {
+    _Atomic uint8_t *count = &index->list_counts[field];
+    if (*count == UINT8_MAX)
         return;
-    if (changes == &index->all->pending)
-        index->list_fields |= (uint64_t)1 << field;
-    else
+    if (changes != &index->all->pending) {
         changes->is_incomplete = true;
+        return;
+    }
+    /* A removed value may be uncounted during a build, or during a flush, which empties the index first. */
+    assert(adds || *count > 0 || !bzd_index_is_built(index) || index->trees[field] == NULL);
+    if (!adds && (*count == 0 || !bzd_index_is_built(index)))
+        return;
+    if (adds ? (*count)++ == 0 : --*count == 0)
+        index->list_fields ^= (uint64_t)1 << field;
 }
 
 static void change_field(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field,
@@ -209,9 +216,9 @@ static void change_field(struct bzd_index *index, struct bzd_pair_changes *chang
     bool has_code = false;
     for (; bzd_field_next(&index->fields[field], &codes); has_code = true)
         change_pair(index, changes, field, (struct bzd_pair){codes.code, address}, source);
-    if (source != NULL && bytes.data != NULL && index->fields[field].is.kind == BLITZDB_FIELD_WORD &&
+    if (bytes.data != NULL && index->fields[field].is.kind == BLITZDB_FIELD_WORD &&
         (!has_code || codes.word.size != bytes.size))
-        note_list(index, changes, field);
+        count_list(index, changes, field, source != NULL);
     if (has_code)
         return;
     if (field == index->key_list_field)
@@ -507,6 +514,7 @@ void bzd_index_clear(struct bzd_index *index, bool is_built) {
     for (unsigned i = 0; i < index->field_count; i++) {
         bzd_ivf_destroy(index->ivfs[i]);
         index->ivfs[i] = NULL;
+        index->list_counts[i] = 0;
     }
     bzd_observers_count(store, 0 - index->memory.bytes);
     index->memory.bytes = index->cursor = 0;

@@ -57,10 +57,8 @@ struct bzd_index {
     uint64_t cursor; /**< the position of the build in the next shard */
     /** the number of pairs changed under the exclusive lock; it limits the size of a build step */
     uint64_t changes;
-    bool has_failed; /**< an allocation has failed since a builder last checked */
-    /** A bit for each WORD field that has had a value other than exactly one word, such as a list of tags. A
-     * parallel write reads it without the lock. */
-    _Atomic uint64_t list_fields;
+    bool has_failed;      /**< an allocation has failed since a builder last checked */
+    uint64_t list_fields; /**< a bit for each field whose entry in `list_counts` is not 0 */
     struct bzd_pair_memory memory;
     struct bzd_pairs **trees;
     struct bzd_text_index text;
@@ -73,6 +71,12 @@ struct bzd_index {
     uint64_t mixed[BZD_INDEX_TREES_MAX];
     uint64_t failures[BLITZDB_INDEX_FIELDS_MAX];    /**< see blitzdb_index_info::failures */
     struct bzd_ivf *ivfs[BLITZDB_INDEX_FIELDS_MAX]; /**< for each approximate vector field; see vectors.h */
+    /**
+     * For each WORD field, an upper bound on the number of values that are not exactly one word, such as
+     * lists of tags. A count that reaches UINT8_MAX stays there, so that a field with many lists can be
+     * written in parallel. A parallel write reads it without the lock.
+     */
+    _Atomic uint8_t list_counts[BLITZDB_INDEX_FIELDS_MAX];
     struct bzd_field fields[];
 };
 
