@@ -72,6 +72,16 @@ bool bzd_ivf_cell_add(struct bzd_ivf_cell **cell, struct bzd_ivf_space *space, c
     return true;
 }
 
+/** Returns the length of the longest residual, for which the old radius is an upper bound. */
+static float longest_residual(const struct bzd_ivf_cell *cell, size_t width) {
+    float longest = 0;
+    for (uint32_t at = 0; at < cell->count && longest < cell->radius; at++) {
+        const float length = bzd_ivf_cell_block(cell, width, at)->lengths[at % BZD_CODE_SLOTS];
+        longest = length > longest ? length : longest;
+    }
+    return longest;
+}
+
 bool bzd_ivf_cell_replace(struct bzd_ivf_cell **cell, struct bzd_ivf_space *space, const uint8_t *entry,
                           const uint8_t *replacement) {
     if (!make_writable(cell, space, (*cell)->count))
@@ -82,11 +92,14 @@ bool bzd_ivf_cell_replace(struct bzd_ivf_cell **cell, struct bzd_ivf_space *spac
     for (; bzd_ivf_cell_entry(*cell, width, at) != entry; at--)
         assert(at > 0);
     struct bzd_code_block *block = bzd_ivf_cell_block(*cell, width, at);
+    const bool was_longest = block->lengths[at % BZD_CODE_SLOTS] == (*cell)->radius;
     if (replacement != NULL)
         block->entries[at % BZD_CODE_SLOTS] = replacement;
     else if (at != last)
         bzd_code_block_copy(block, at % BZD_CODE_SLOTS, bzd_ivf_cell_block(*cell, width, last),
                             last % BZD_CODE_SLOTS, width);
     (*cell)->count -= replacement == NULL;
+    if (was_longest)
+        (*cell)->radius = longest_residual(*cell, width);
     return true;
 }

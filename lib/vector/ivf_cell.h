@@ -26,7 +26,7 @@ struct bzd_ivf_cell {
     uint32_t count;
     uint32_t capacity; /**< a multiple of BZD_CODE_SLOTS */
     uint32_t added;    /**< the number of points that the cell has ever received */
-    float radius;      /**< the length of the longest residual that it has ever had */
+    float radius;      /**< the length of its longest residual */
     float *centre;     /**< aligned to a cache line, and followed by the blocks */
 };
 

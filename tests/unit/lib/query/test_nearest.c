@@ -12,6 +12,7 @@
 #include "mem_env.h"
 #include "rng.h"
 #include "vector/component.h"
+#include "vector/ivf_cell.h"
 
 #define OK(call) cr_assert_eq(call, BLITZDB_OK)
 
@@ -354,4 +355,22 @@ Test(nearest, is_rebuilt_after_a_failed_allocation, .fini = tear_down) {
     (void)find(query_near((float[DIMENSIONS]){0}));
 
     expect_recall(NULL, KEYS / 4);
+}
+
+/** The inner product orders cells by their radius, so a deleted outlier must not leave its radius behind. */
+Test(ivf_cell, the_radius_follows_the_live_points) {
+    enum { WIDTH = 64 };
+    static _Alignas(64) const float points[][WIDTH] = {{0}, {2}, {100}, {1}};
+    static const uint8_t entries[4];
+    env = mem_env_create(1);
+    struct bzd_ivf_space space = {.env = mem_env_table(env), .width = WIDTH};
+    struct bzd_ivf_cell *cell = bzd_ivf_cell_create(&space, points[0]);
+    for (size_t i = 1; i < sizeof entries; i++)
+        cr_assert(bzd_ivf_cell_add(&cell, &space, &entries[i], points[i]));
+
+    cr_assert(bzd_ivf_cell_replace(&cell, &space, &entries[2], NULL));
+
+    cr_assert_float_eq(cell->radius, 2, 0.01);
+    bzd_ivf_cell_discard(cell, &space);
+    mem_env_destroy(env);
 }
