@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "base/codec.h"
+
 enum {
     LZF_GAIN_MAX = 88,     /* Three bytes expand to at most 264. */
     UNPACKED_MAX = 1 << 30 /* enough for a packed string (packed.h) with the largest element */
@@ -9,17 +11,10 @@ enum {
 
 static const struct bzd_slice nothing = {"", 0};
 
-struct bzd_slice bzd_rdb_take_bytes(struct bzd_rdb_cursor *cursor, uint64_t size) {
-    if (size > (uint64_t)(cursor->end - cursor->at))
-        bzd_rdb_fail(cursor, BLITZDB_BUFFER_TOO_SMALL);
-    if (!bzd_rdb_is_good(cursor))
-        return nothing;
-    cursor->at += size;
-    return (struct bzd_slice){cursor->at - size, (size_t)size};
-}
-
 uint64_t bzd_rdb_take_number(struct bzd_rdb_cursor *cursor, unsigned size) {
     struct bzd_slice bytes = bzd_rdb_take_bytes(cursor, size);
+    if (bytes.size == 8)
+        return bzd_load_u64(bytes.data);
     uint64_t number = 0;
     for (size_t i = bytes.size; i-- > 0;)
         number = number << 8 | ((const uint8_t *)bytes.data)[i];
@@ -31,19 +26,12 @@ int64_t bzd_rdb_take_signed(struct bzd_rdb_cursor *cursor, unsigned size) {
     return (int64_t)((bzd_rdb_take_number(cursor, size) ^ sign) - sign);
 }
 
-int bzd_rdb_take_if(struct bzd_rdb_cursor *cursor, uint8_t least, uint8_t most) {
-    bool is_there = bzd_rdb_is_good(cursor) && cursor->at < cursor->end;
-    if (!is_there || (uint8_t)*cursor->at < least || (uint8_t)*cursor->at > most)
-        return -1;
-    return (uint8_t)*cursor->at++;
-}
-
 uint64_t bzd_rdb_take_length(struct bzd_rdb_cursor *cursor) {
-    uint64_t first = bzd_rdb_take_number(cursor, 1);
+    uint64_t first = bzd_rdb_take_byte(cursor);
     if (first < BZD_RDB_LENGTH_14)
         return first;
     if (first < BZD_RDB_LENGTH_32)
-        return (first & 0x3F) << 8 | bzd_rdb_take_number(cursor, 1);
+        return (first & 0x3F) << 8 | bzd_rdb_take_byte(cursor);
     if (first == BZD_RDB_LENGTH_32)
         return __builtin_bswap32((uint32_t)bzd_rdb_take_number(cursor, 4));
     bzd_rdb_require(cursor, first == BZD_RDB_LENGTH_64);

@@ -49,14 +49,32 @@ static inline bool bzd_rdb_require(struct bzd_rdb_cursor *cursor, bool holds) {
     return holds && bzd_rdb_is_good(cursor);
 }
 
-struct bzd_slice bzd_rdb_take_bytes(struct bzd_rdb_cursor *cursor, uint64_t size);
+static inline struct bzd_slice bzd_rdb_take_bytes(struct bzd_rdb_cursor *cursor, uint64_t size) {
+    if (size > (uint64_t)(cursor->end - cursor->at))
+        bzd_rdb_fail(cursor, BLITZDB_BUFFER_TOO_SMALL);
+    if (!bzd_rdb_is_good(cursor))
+        return (struct bzd_slice){"", 0};
+    cursor->at += size;
+    return (struct bzd_slice){cursor->at - size, (size_t)size};
+}
+
+static inline uint8_t bzd_rdb_take_byte(struct bzd_rdb_cursor *cursor) {
+    if (cursor->at == cursor->end)
+        bzd_rdb_fail(cursor, BLITZDB_BUFFER_TOO_SMALL);
+    return bzd_rdb_is_good(cursor) ? (uint8_t)*cursor->at++ : 0;
+}
 
 /** These functions read little-endian numbers of 1 to 8 bytes. */
 uint64_t bzd_rdb_take_number(struct bzd_rdb_cursor *cursor, unsigned size);
 int64_t bzd_rdb_take_signed(struct bzd_rdb_cursor *cursor, unsigned size);
 
 /** Takes and returns the next byte if it is from `least` to `most`. Otherwise it returns -1. */
-int bzd_rdb_take_if(struct bzd_rdb_cursor *cursor, uint8_t least, uint8_t most);
+static inline int bzd_rdb_take_if(struct bzd_rdb_cursor *cursor, uint8_t least, uint8_t most) {
+    bool is_there = bzd_rdb_is_good(cursor) && cursor->at < cursor->end;
+    if (!is_there || (uint8_t)*cursor->at < least || (uint8_t)*cursor->at > most)
+        return -1;
+    return (uint8_t)*cursor->at++;
+}
 
 uint64_t bzd_rdb_take_length(struct bzd_rdb_cursor *cursor);
 

@@ -2,12 +2,6 @@
 
 enum { PACKED_LONG_SIZE = 254, PACKED_END = 255 };
 
-static inline uint8_t take_byte(struct bzd_rdb_cursor *cursor) {
-    if (cursor->at == cursor->end)
-        bzd_rdb_fail(cursor, BLITZDB_BUFFER_TOO_SMALL);
-    return bzd_rdb_is_good(cursor) ? (uint8_t)*cursor->at++ : 0;
-}
-
 static void begin_intset(struct bzd_rdb_packed *packed) {
     unsigned width = (unsigned)bzd_rdb_take_number(&packed->cursor, 4);
     packed->width = bzd_rdb_require(&packed->cursor, width == 2 || width == 4 || width == 8) ? width : 2;
@@ -21,7 +15,7 @@ static void begin_marked(struct bzd_rdb_packed *packed, size_t size) {
         return;
     cursor->end--;
     if (packed->form == BZD_RDB_ZIPMAP) {
-        uint64_t pairs = take_byte(cursor);
+        uint64_t pairs = bzd_rdb_take_byte(cursor);
         packed->count = pairs < PACKED_LONG_SIZE ? 2 * pairs : UINT64_MAX;
         return;
     }
@@ -51,7 +45,7 @@ bool bzd_rdb_packed_has_more(struct bzd_rdb_packed *packed) {
 
 /** Reads a size in a ziplist or zipmap, which is one byte, or a mark and four bytes. */
 static uint64_t take_size(struct bzd_rdb_cursor *cursor) {
-    uint64_t size = take_byte(cursor);
+    uint64_t size = bzd_rdb_take_byte(cursor);
     bzd_rdb_require(cursor, size != PACKED_END);
     return size == PACKED_LONG_SIZE ? bzd_rdb_take_number(cursor, 4) : size;
 }
@@ -80,13 +74,13 @@ static struct bzd_slice take_of_ziplist(struct bzd_rdb_packed *packed, struct bz
 /** Returns a string. For an integer, it sets `*number_out` and returns a slice whose `data` is NULL. */
 static struct bzd_slice take_listpack_content(struct bzd_rdb_cursor *cursor, int64_t *number_out) {
     static const unsigned widths[] = {8, 2, 3, 4}; /* for the kinds 0xF4, 0xF1, 0xF2 and 0xF3 */
-    uint64_t kind = take_byte(cursor);
+    uint64_t kind = bzd_rdb_take_byte(cursor);
     if (kind < 0x80) {
         *number_out = (int64_t)kind;
     } else if (kind < 0xC0) {
         return bzd_rdb_take_bytes(cursor, kind & 0x3F);
     } else if (kind < 0xF0) { /* an integer of 13 bits, or a size of 12 */
-        uint64_t bits = (kind & 0x1F) << 8 | take_byte(cursor);
+        uint64_t bits = (kind & 0x1F) << 8 | bzd_rdb_take_byte(cursor);
         if (kind >= 0xE0)
             return bzd_rdb_take_bytes(cursor, bits);
         *number_out = (int64_t)(bits ^ 0x1000) - 0x1000;
@@ -107,7 +101,7 @@ static struct bzd_slice take_of_listpack(struct bzd_rdb_cursor *cursor, int64_t 
     const char *begin = cursor->at;
     struct bzd_slice item = take_listpack_content(cursor, number_out);
     uint64_t size = (uint64_t)(cursor->at - begin);
-    uint64_t stored_size = take_byte(cursor);
+    uint64_t stored_size = bzd_rdb_take_byte(cursor);
     for (int byte; stored_size < size && (byte = bzd_rdb_take_if(cursor, 0x80, 0xFF)) >= 0;)
         stored_size = stored_size << 7 | ((unsigned)byte & 0x7F);
     bzd_rdb_require(cursor, stored_size == size);
@@ -123,7 +117,7 @@ static struct bzd_slice take_of_intset(struct bzd_rdb_packed *packed, struct bzd
 
 static struct bzd_slice take_of_zipmap(struct bzd_rdb_cursor *cursor, bool is_value) {
     uint64_t size = take_size(cursor);
-    uint64_t spare = is_value ? take_byte(cursor) : 0;
+    uint64_t spare = is_value ? bzd_rdb_take_byte(cursor) : 0;
     struct bzd_slice item = bzd_rdb_take_bytes(cursor, size);
     (void)bzd_rdb_take_bytes(cursor, spare);
     return item;
@@ -148,16 +142,8 @@ struct bzd_slice bzd_rdb_packed_take(struct bzd_rdb_packed *packed, struct bzd_r
     }
 }
 
-uint64_t bzd_rdb_packed_take_integer(struct bzd_rdb_packed *listpack) {
-    struct bzd_rdb_cursor *cursor = &listpack->cursor;
+uint64_t bzd_rdb_packed_decode_integer(struct bzd_rdb_cursor *cursor) {
     int64_t number = 0;
-    listpack->taken++;
-    /* Most of these items are an integer of 7 bits, followed by the size 1. */
-    if (bzd_rdb_is_good(cursor) && cursor->end - cursor->at >= 2 && (uint8_t)cursor->at[0] < 0x80 &&
-        cursor->at[1] == 1) {
-        cursor->at += 2;
-        return (uint8_t)cursor->at[-2];
-    }
     const struct bzd_slice item = take_of_listpack(cursor, &number);
     bzd_rdb_require(cursor, item.data == NULL || bzd_parse_integer(item, &number));
     return (uint64_t)number;

@@ -44,7 +44,20 @@ bool bzd_rdb_packed_has_more(struct bzd_rdb_packed *packed);
 /** Returns the next item. An integer is returned as its digits. */
 struct bzd_slice bzd_rdb_packed_take(struct bzd_rdb_packed *packed, struct bzd_rdb_scratch *scratch);
 
+/** Decodes an item of any size for bzd_rdb_packed_take_integer(). */
+uint64_t bzd_rdb_packed_decode_integer(struct bzd_rdb_cursor *cursor);
+
 /** Returns the next item of a listpack, which must be an integer or its digits, modulo 2^64. */
-uint64_t bzd_rdb_packed_take_integer(struct bzd_rdb_packed *listpack);
+static inline uint64_t bzd_rdb_packed_take_integer(struct bzd_rdb_packed *listpack) {
+    struct bzd_rdb_cursor *cursor = &listpack->cursor;
+    listpack->taken++;
+    /* Most of these items are an integer of 7 bits, followed by the size 1. */
+    if (bzd_rdb_is_good(cursor) && cursor->end - cursor->at >= 2 && (uint8_t)cursor->at[0] < 0x80 &&
+        cursor->at[1] == 1) {
+        cursor->at += 2;
+        return (uint8_t)cursor->at[-2];
+    }
+    return bzd_rdb_packed_decode_integer(cursor);
+}
 
 #endif

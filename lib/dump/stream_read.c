@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "collections/bulk_add.h"
 #include "dump/packed.h"
 #include "streams/db_stream_add.h"
+#include "streams/row_loader.h"
 
 /** A pending entry has this consumer number until its owner has been read. */
 #define NO_OWNER_YET UINT64_MAX
@@ -12,33 +12,37 @@
 struct rdb_reader {
     struct bzd_rdb_cursor *from;
     unsigned encoding;
+    int32_t list_number; /* the number of `list` in the stream, or 0 if it is not shared */
     blitzdb *stream;
+    struct bzd_rdb_scratch scratch;
+    struct bzd_buffer list;    /* the field list of the latest entry (streams/rows.h) */
+    struct bzd_buffer pending; /* the ::bzd_stream_pending entries of the group */
+    uint64_t consumer;         /* A group numbers its consumers from 1, and 0 means none. */
+    const struct bzd_stream_pending *greatest_owned; /* the consumer's greatest entry so far in `pending` */
     blitzdb_stream_info info;
     struct bzd_slice group;
-    struct bzd_rdb_scratch group_scratch, scratch;
-    struct bzd_bulk_add entries; /* the rows of the entries that have yet to be added to the stream */
-    struct bzd_buffer list, row; /* the field list of one entry, and the value of its row (streams/rows.h) */
-    struct bzd_buffer pending;   /* the ::bzd_stream_pending entries of the group */
-    uint64_t consumer;           /* A group numbers its consumers from 1, and 0 means none. */
+    uint64_t group_number; /* A new stream numbers its groups from 0. */
+    struct bzd_rdb_scratch group_scratch;
+    struct bzd_row_loader rows;
 };
 
 struct rdb_node {
     blitzdb_stream_id id;
     struct bzd_rdb_packed items, names; /* `names` points to the first name */
     uint64_t name_count;
-    /* The size of the part before the values in the reader's `row`, or 0 if that part is not for `names`. */
-    size_t prefix_size;
+    bool has_list; /* The reader's `list` holds the node's names. */
 };
 
-static bool is_building(const struct rdb_reader *reader) {
+static inline bool is_building(const struct rdb_reader *reader) {
     return reader->stream != NULL && bzd_rdb_is_good(reader->from);
 }
 
 /** Records a status in the cursor. Any failure other than lack of memory means that the data is corrupt. */
-static void note(struct rdb_reader *reader, blitzdb_status status) {
-    if (status == BLITZDB_NO_MEMORY || status == BLITZDB_MEMORY_LIMIT)
-        bzd_rdb_fail(reader->from, status);
-    bzd_rdb_require(reader->from, status == BLITZDB_OK);
+static inline void note(struct rdb_reader *reader, blitzdb_status status) {
+    if (status != BLITZDB_OK)
+        bzd_rdb_fail(reader->from, status == BLITZDB_NO_MEMORY || status == BLITZDB_MEMORY_LIMIT
+                                       ? status
+                                       : BLITZDB_CORRUPT);
 }
 
 /** Reads a length, calls `take` that many times, and returns the sum of its results. */
@@ -66,7 +70,7 @@ static int64_t take_time(struct bzd_rdb_cursor *from, int64_t least) {
 }
 
 /** Checks that `count` more items can fit into the remaining bytes. Each item has at least two bytes. */
-static bool has_items(struct bzd_rdb_packed *items, uint64_t count) {
+static inline bool has_items(struct bzd_rdb_packed *items, uint64_t count) {
     return bzd_rdb_require(&items->cursor,
                            count > 0 && count <= (uint64_t)(items->cursor.end - items->cursor.at) / 2);
 }
@@ -84,12 +88,10 @@ static void append(struct rdb_reader *reader, struct bzd_buffer *buffer, const s
     buffer->size += bytes.size;
 }
 
-/** Begins an entry's row with its field list. Consecutive entries with the node's names reuse that part. */
-static void begin_row(struct rdb_reader *reader, struct rdb_node *node, size_t count, bool has_names) {
-    reader->row.size = has_names ? 0 : node->prefix_size;
-    if (reader->row.size > 0)
-        return;
+/** Encodes the names of the node or of the current entry as a field list, and shares it if possible. */
+static void make_list(struct rdb_reader *reader, struct rdb_node *node, size_t count, bool has_names) {
     struct bzd_rdb_packed names = *(has_names ? &node->items : &node->names);
+    node->has_list = !has_names;
     reader->list.size = 0;
     append(reader, &reader->list, &count, bzd_slice_of("", 0));
     for (; count > 0; count--) {
@@ -98,42 +100,51 @@ static void begin_row(struct rdb_reader *reader, struct rdb_node *node, size_t c
         if (has_names && count > 1)
             (void)bzd_rdb_packed_take(&names, &reader->scratch);
     }
-    if (!bzd_rdb_is_good(reader->from))
-        return;
-    const struct bzd_slice list = {reader->list.data, reader->list.size};
-    int32_t number = 0;
-    note(reader, bzd_stream_share_list(reader->stream, list, &number));
-    append(reader, &reader->row, NULL, bzd_slice_of(&(uint8_t){(uint8_t)number}, 1));
-    if (number == 0)
-        append(reader, &reader->row, &list.size, list);
-    node->prefix_size = has_names ? 0 : reader->row.size;
+    if (bzd_rdb_is_good(reader->from))
+        note(reader, bzd_stream_share_list(reader->stream, bzd_slice_of(reader->list.data, reader->list.size),
+                                           &reader->list_number));
 }
 
-/** Reads the fields of an entry, and encodes them into the reader's `row` if the entry is to be added. */
-static void take_fields(struct rdb_reader *reader, struct rdb_node *node, uint64_t flags) {
-    const bool has_names = (flags & BZD_RDB_ENTRY_SAME_NAMES) == 0;
-    const bool is_added = (flags & BZD_RDB_ENTRY_REMOVED) == 0 && is_building(reader);
+/** Begins the value of an entry's row with its field list. */
+static void put_list(struct rdb_reader *reader, struct rdb_node *node, size_t count, bool has_names) {
+    struct bzd_buffer *row = &reader->rows.bytes;
+    if (has_names || !node->has_list)
+        make_list(reader, node, count, has_names);
+    append(reader, row, NULL, bzd_slice_of(&(uint8_t){(uint8_t)reader->list_number}, 1));
+    if (reader->list_number == 0 && bzd_rdb_is_good(reader->from))
+        append(reader, row, &reader->list.size, bzd_slice_of(reader->list.data, reader->list.size));
+}
+
+/** Reads the fields of an entry, and appends them to the current row if the entry is to be added. */
+static void take_fields(struct rdb_reader *reader, struct rdb_node *node, bool has_names, bool is_added) {
     uint64_t count = has_names ? bzd_rdb_packed_take_integer(&node->items) : node->name_count;
     if (!has_items(&node->items, count))
         return;
     if (is_added)
-        begin_row(reader, node, (size_t)count, has_names);
+        put_list(reader, node, (size_t)count, has_names);
     for (; count > 0; count--) {
         if (has_names)
             (void)bzd_rdb_packed_take(&node->items, &reader->scratch);
         const struct bzd_slice value = bzd_rdb_packed_take(&node->items, &reader->scratch);
         if (is_added)
-            append(reader, &reader->row, count > 1 ? &value.size : NULL, value);
+            append(reader, &reader->rows.bytes, count > 1 ? &value.size : NULL, value);
     }
 }
 
-static void add_row(struct rdb_reader *reader, blitzdb_stream_id id) {
-    const struct bzd_row_name name = bzd_name_of_entry(id);
-    const blitzdb_element row = {name.bytes, name.size, reader->row.data, reader->row.size, 0, 0};
-    if (bzd_rdb_require(reader->from, bzd_id_is_less(reader->info.last_id, id) &&
-                                          row.size + row.value_size <= BLITZDB_SIZE_MAX))
-        note(reader, bzd_bulk_add_element(&reader->entries, &row));
+static void begin_entry(struct rdb_reader *reader, blitzdb_stream_id id) {
+    if (bzd_rdb_require(reader->from, bzd_id_is_less(reader->info.last_id, id)))
+        note(reader, bzd_row_loader_begin_item(&reader->rows, id));
     reader->info.last_id = id;
+}
+
+static inline void end_row(struct rdb_reader *reader) {
+    if (is_building(reader))
+        note(reader, bzd_row_loader_end_item(&reader->rows));
+}
+
+static void flush_rows(struct rdb_reader *reader) {
+    if (is_building(reader))
+        note(reader, bzd_row_loader_flush(&reader->rows));
 }
 
 /** Reads an entry, and returns false if it is marked as removed. */
@@ -143,7 +154,10 @@ static bool take_entry(struct rdb_reader *reader, struct rdb_node *node) {
     uint64_t flags = bzd_rdb_packed_take_integer(&node->items);
     id.ms += bzd_rdb_packed_take_integer(&node->items);
     id.sequence += bzd_rdb_packed_take_integer(&node->items);
-    take_fields(reader, node, flags);
+    const bool is_added = (flags & BZD_RDB_ENTRY_REMOVED) == 0 && is_building(reader);
+    if (is_added)
+        begin_entry(reader, id);
+    take_fields(reader, node, (flags & BZD_RDB_ENTRY_SAME_NAMES) == 0, is_added);
     uint64_t items = node->items.taken - first;
     bzd_rdb_require(reader->from, bzd_rdb_packed_take_integer(&node->items) == items &&
                                       bzd_rdb_is_good(&node->items.cursor));
@@ -151,8 +165,7 @@ static bool take_entry(struct rdb_reader *reader, struct rdb_node *node) {
         return false;
     if (reader->info.length++ == 0)
         reader->info.first_id = id;
-    if (is_building(reader))
-        add_row(reader, id);
+    end_row(reader);
     return true;
 }
 
@@ -176,7 +189,7 @@ static uint64_t take_node(struct rdb_reader *reader) {
 }
 
 /** Compares two ids, or two pending entries, which begin with their id. */
-static int compare_ids(const void *left_id, const void *right_id) {
+static inline int compare_ids(const void *left_id, const void *right_id) {
     const blitzdb_stream_id *left = left_id, *right = right_id;
     return bzd_id_is_less(*left, *right) ? -1 : bzd_id_is_less(*right, *left);
 }
@@ -201,36 +214,52 @@ static uint64_t take_all_pending(struct rdb_reader *reader) {
     return count;
 }
 
-/** Reads the id of a pending entry, and assigns that entry to the current consumer. */
+/** Reads the id of a pending entry, assigns that entry to the current consumer, and indexes it. */
 static uint64_t take_owned(struct rdb_reader *reader) {
     const blitzdb_stream_id id = take_raw_id(reader->from);
     if (!is_building(reader) || !bzd_rdb_require(reader->from, reader->pending.size > 0))
         return 1;
     struct bzd_stream_pending *found =
         bsearch(&id, reader->pending.data, reader->pending.size / sizeof *found, sizeof *found, compare_ids);
-    if (bzd_rdb_require(reader->from, found != NULL && found->consumer == NO_OWNER_YET))
-        found->consumer = reader->consumer;
+    if (!bzd_rdb_require(reader->from, found != NULL && found->consumer == NO_OWNER_YET))
+        return 1;
+    found->consumer = reader->consumer;
+    /* An id that is out of order belongs between earlier items, so it is inserted alone. */
+    const bool goes_alone = found < reader->greatest_owned;
+    if (goes_alone)
+        flush_rows(reader);
+    note(reader, bzd_row_loader_begin_item(&reader->rows, id));
+    end_row(reader);
+    if (goes_alone)
+        flush_rows(reader);
+    else
+        reader->greatest_owned = found;
     return 1;
 }
 
-static blitzdb_status run_put_pending(struct bzd_stream_update *update) {
-    const struct bzd_stream_pending *pending = update->call.values.data;
-    for (size_t i = 0; i < update->call.values.size / sizeof *pending; i++)
-        bzd_stream_update_put_pending(update, &pending[i]);
-    return BLITZDB_OK;
+/** Reads the ids of the current consumer's pending entries, and returns their number. */
+static uint64_t take_all_owned(struct rdb_reader *reader) {
+    reader->rows.tree = 1;
+    reader->rows.prefix = bzd_row_owner(reader->group_number, reader->consumer);
+    reader->greatest_owned = (void *)reader->pending.data;
+    const uint64_t count = take_each(reader, take_owned);
+    flush_rows(reader);
+    return count;
 }
 
-/** Adds the pending entries to the stream in several calls, each of which checks the memory limit. */
+/** Adds the rows of the pending entries. No id is repeated, because each entry has found one owner by its id.
+ */
 static void put_all_pending(struct rdb_reader *reader) {
-    enum { CALL_BYTES = 1024 * sizeof(struct bzd_stream_pending) };
-    const struct bzd_stream_operation operation = {
-        .run = run_put_pending, .grows = true, .needs_group = true};
-    struct bzd_stream_call call = {.operation = &operation, .group = reader->group};
-    for (size_t at = 0; at < reader->pending.size && is_building(reader); at += CALL_BYTES) {
-        const size_t left = reader->pending.size - at;
-        call.values = bzd_slice_of(reader->pending.data + at, left < CALL_BYTES ? left : CALL_BYTES);
-        note(reader, bzd_stream_update_submit(&call, reader->stream, NULL, 0, NULL));
+    const struct bzd_stream_pending *all = (void *)reader->pending.data;
+    reader->rows.tree = 0;
+    reader->rows.prefix = bzd_row_section(BZD_ROW_PENDING + reader->group_number);
+    for (size_t i = 0; i * sizeof *all < reader->pending.size && is_building(reader); i++) {
+        uint8_t value[BZD_PENDING_VALUE_MAX];
+        note(reader, bzd_row_loader_begin_item(&reader->rows, all[i].id));
+        append(reader, &reader->rows.bytes, NULL, bzd_stream_encode_pending(&all[i], value));
+        end_row(reader);
     }
+    flush_rows(reader);
 }
 
 /** Reads a consumer, and returns the number of its pending entries. */
@@ -243,7 +272,7 @@ static uint64_t take_consumer(struct rdb_reader *reader) {
     if (is_building(reader))
         note(reader, blitzdb_stream_create_consumer(reader->stream, NULL, 0, reader->group.data,
                                                     reader->group.size, &consumer));
-    return take_each(reader, take_owned);
+    return take_all_owned(reader);
 }
 
 /**
@@ -251,12 +280,7 @@ static uint64_t take_consumer(struct rdb_reader *reader) {
  * count. The count is known only if the id is at either end of the stream. Otherwise the result is -1.
  */
 static int64_t entries_up_to(const blitzdb_stream_info *info, blitzdb_stream_id id) {
-    if (info->length == 0 || bzd_id_is_less(id, info->first_id))
-        return 0;
-    if (!bzd_id_is_less(info->first_id, id))
-        return 1;
-    return bzd_id_is_less(id, info->last_id) || bzd_id_is_less(info->last_id, id) ? -1
-                                                                                  : (int64_t)info->length;
+    return info->length == 0 ? 0 : bzd_stream_added_up_to(info, id);
 }
 
 static uint64_t take_group(struct rdb_reader *reader) {
@@ -271,9 +295,10 @@ static uint64_t take_group(struct rdb_reader *reader) {
     uint64_t left = take_all_pending(reader);
     left -= take_each(reader, take_consumer);
     reader->consumer = 0;
-    left -= reader->encoding >= BZD_RDB_STREAM_5 ? take_each(reader, take_owned) : 0;
+    left -= reader->encoding >= BZD_RDB_STREAM_5 ? take_all_owned(reader) : 0;
     bzd_rdb_require(from, left == 0);
     put_all_pending(reader);
+    reader->group_number++;
     return 1;
 }
 
@@ -290,10 +315,8 @@ static uint64_t pass_producer(struct rdb_reader *reader) {
 
 static void take_entries_and_ids(struct rdb_reader *reader) {
     blitzdb_stream_info *info = &reader->info;
-    if (reader->stream != NULL)
-        bzd_bulk_add_begin(&reader->entries, reader->stream, BLITZDB_TYPE_STREAM);
     info->added = take_each(reader, take_node);
-    note(reader, bzd_bulk_add_end(&reader->entries, reader->from->status));
+    flush_rows(reader);
     bzd_rdb_require(reader->from, bzd_rdb_take_length(reader->from) == info->length);
     info->last_id = take_id(reader->from);
     if (reader->encoding >= BZD_RDB_STREAM_2) {
@@ -314,13 +337,14 @@ void bzd_rdb_stream_read(struct bzd_rdb_cursor *from, unsigned encoding, blitzdb
                                 .encoding = encoding,
                                 .stream = stream,
                                 .list.env = from->env,
-                                .row.env = from->env,
+                                .rows = {.stream = stream, .bytes.env = from->env},
                                 .pending.env = from->env};
     take_entries_and_ids(&reader);
     /* Creating a group caps its count of read entries at `added`. The stored count can be larger if XSETID
      * has lowered `added`, so `added` is set to its maximum until the groups exist. */
     const uint64_t added = reader.info.added;
     set_ids(&reader, INT64_MAX);
+    reader.info.added = added;
     (void)take_each(&reader, take_group);
     set_ids(&reader, added);
     if (encoding >= BZD_RDB_STREAM_4) {
@@ -330,7 +354,7 @@ void bzd_rdb_stream_read(struct bzd_rdb_cursor *from, unsigned encoding, blitzdb
     }
     bzd_buffer_deinit(&reader.pending);
     bzd_buffer_deinit(&reader.list);
-    bzd_buffer_deinit(&reader.row);
+    bzd_buffer_deinit(&reader.rows.bytes);
     bzd_free(from->env, reader.scratch.unpacked);
     bzd_free(from->env, reader.group_scratch.unpacked);
 }

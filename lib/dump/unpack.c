@@ -146,8 +146,7 @@ static void take_rest_of_field(struct bzd_rdb_unpack *unpack, blitzdb_element *f
     field->value = value.data;
     field->value_size = value.size;
     if (unpack->encoding == BZD_RDB_HASH_EXPIRING_LISTPACK) {
-        struct bzd_slice time = take_item(unpack, &unpack->block); /* This uses only `block.digits`. */
-        bzd_rdb_require(&unpack->from, bzd_parse_integer(time, &field->expire_at_ms));
+        field->expire_at_ms = (int64_t)bzd_rdb_packed_take_integer(&unpack->packed);
     } else if (unpack->encoding == BZD_RDB_HASH_VALKEY) {
         int64_t time_ms = bzd_rdb_take_signed(&unpack->from, 8);
         /* Valkey writes -1 for no expiry and 0 for an expiry in the past. The library uses 0 and 1 for

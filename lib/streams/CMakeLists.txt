@@ -3,6 +3,7 @@ target_sources(
     blitzdb_internal
     PRIVATE rows.c
             stream_update.c
+            row_loader.c
             db_stream_read.c
             db_stream_add.c
             db_stream_remove.c

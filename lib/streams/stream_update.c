@@ -148,15 +148,20 @@ void bzd_stream_update_cut(struct bzd_stream_update *update, struct bzd_ranks ra
 
 enum { NUMBERS_MAX = 6 };
 
-static void put_numbers(struct bzd_stream_update *update, struct bzd_row_name name,
-                        const uint64_t numbers[NUMBERS_MAX]) {
-    uint8_t bytes[NUMBERS_MAX * BZD_VARINT_MAX], *to = bytes;
-    size_t count = NUMBERS_MAX;
+static inline struct bzd_slice encode_numbers(const uint64_t *numbers, size_t count, uint8_t *bytes) {
+    uint8_t *to = bytes;
     while (count > 0 && numbers[count - 1] == 0)
         count--;
     for (size_t i = 0; i < count; i++)
         to = bzd_put_varint(to, numbers[i]);
-    bzd_stream_update_put(update, name, &(struct bzd_slice){bytes, (size_t)(to - bytes)}, 1);
+    return bzd_slice_of(bytes, (size_t)(to - bytes));
+}
+
+static void put_numbers(struct bzd_stream_update *update, struct bzd_row_name name,
+                        const uint64_t numbers[NUMBERS_MAX]) {
+    uint8_t bytes[NUMBERS_MAX * BZD_VARINT_MAX];
+    const struct bzd_slice value = encode_numbers(numbers, NUMBERS_MAX, bytes);
+    bzd_stream_update_put(update, name, &value, 1);
 }
 
 void bzd_stream_update_put_head(struct bzd_stream_update *update, const struct bzd_stream_head *head) {
@@ -180,11 +185,18 @@ void bzd_stream_update_put_consumer(struct bzd_stream_update *update,
     put_numbers(update, bzd_name_of_consumer(update->group.number, update->call.consumer), numbers);
 }
 
+struct bzd_slice bzd_stream_encode_pending(const struct bzd_stream_pending *pending,
+                                           uint8_t bytes[BZD_PENDING_VALUE_MAX]) {
+    const uint64_t numbers[] = {pending->consumer, (uint64_t)pending->delivered_ms - pending->id.ms,
+                                pending->deliveries - 1};
+    return encode_numbers(numbers, sizeof numbers / sizeof *numbers, bytes);
+}
+
 void bzd_stream_update_put_pending(struct bzd_stream_update *update,
                                    const struct bzd_stream_pending *pending) {
-    const uint64_t numbers[NUMBERS_MAX] = {
-        pending->consumer, (uint64_t)pending->delivered_ms - pending->id.ms, pending->deliveries - 1};
-    put_numbers(update, bzd_name_of_pending(update->group.number, pending->id), numbers);
+    uint8_t bytes[BZD_PENDING_VALUE_MAX];
+    const struct bzd_slice value = bzd_stream_encode_pending(pending, bytes);
+    bzd_stream_update_put(update, bzd_name_of_pending(update->group.number, pending->id), &value, 1);
 }
 
 struct bzd_stream_consumer bzd_stream_update_find_or_add_consumer(struct bzd_stream_update *update) {

@@ -12,6 +12,7 @@
 #include "collections/request.h"
 #include "streams/rows.h"
 
+struct bzd_row_loader;
 struct bzd_stream_update;
 
 /** The parameters of a write, except its byte strings and ids. */
@@ -28,6 +29,7 @@ struct bzd_stream_operation {
         struct bzd_stream_group group;
         struct bzd_stream_consumer consumer;
         struct bzd_stream_pending pending;
+        struct bzd_row_loader *loader;
     };
 };
 
@@ -91,6 +93,12 @@ void bzd_stream_update_put(struct bzd_stream_update *update, struct bzd_row_name
 bool bzd_stream_update_remove(struct bzd_stream_update *update, struct bzd_row_name name);
 /** Removes a range of rows. With ::BZD_THEN_A_PUT the range must be a single entry. */
 void bzd_stream_update_cut(struct bzd_stream_update *update, struct bzd_ranks ranks);
+
+enum { BZD_PENDING_VALUE_MAX = 3 * BZD_VARINT_MAX };
+
+/** Encodes the value of a pending row into `bytes`, and returns it. */
+struct bzd_slice bzd_stream_encode_pending(const struct bzd_stream_pending *pending,
+                                           uint8_t bytes[BZD_PENDING_VALUE_MAX]);
 
 /* These functions write a row. The names of the consumer group and the consumer are taken from the call. */
 void bzd_stream_update_put_head(struct bzd_stream_update *update, const struct bzd_stream_head *head);

@@ -60,8 +60,8 @@ static int count_expected(void *user, const blitzdb_stream_pending *got) {
     return 0;
 }
 
-/* A pending entry needs one search in each tree of the stream. */
-Test(dump, restores_each_pending_entry_once) {
+/* Neither the dump nor the restore searches a tree for each pending entry. */
+Test(dump, copies_pending_entries_in_bulk) {
     static const char groups[] = "gh";
     for (const char *group = groups; *group != 0; group++) {
         OK(blitzdb_stream_create_group(db, T("s"), &(blitzdb_stream_group){.name = group, .name_size = 1},
@@ -74,12 +74,12 @@ Test(dump, restores_each_pending_entry_once) {
             OK(blitzdb_stream_set_pending(db, T("s"), group, 1, &pending));
         }
     }
-    dump(db, "s");
     searches = 0;
 
+    dump(db, "s");
     OK(restore(db, "copy", 0, 0));
 
-    cr_assert_lt(searches, 2 * 3 * PENDING_COUNT);
+    cr_assert_lt(searches, PENDING_COUNT / 3);
     for (const char *group = groups; *group != 0; group++) {
         unsigned count = 0;
         OK(blitzdb_stream_list_pending(db, T("copy"), &(blitzdb_stream_reader){group, 1, NULL, 0}, NULL,

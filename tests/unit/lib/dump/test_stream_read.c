@@ -1,4 +1,4 @@
-/* Tests of how the entries of a stream are restored. */
+/* Tests of how the entries and the pending entries of a stream are restored. */
 #include "../collections/collection_fixture.h"
 
 struct bzd_request;
@@ -37,6 +37,18 @@ static void add_entry(unsigned ms, size_t name_size, size_t value_size) {
     OK(blitzdb_stream_add(db, T("s"), 2, fields, &options, NULL));
 }
 
+/** Adds a group with the consumer "c". Every third pending entry has no consumer. */
+static void add_group(const char *name, unsigned pending_count) {
+    OK(blitzdb_stream_create_group(db, T("s"),
+                                   &(blitzdb_stream_group){.name = name, .name_size = strlen(name)}, 0));
+    OK(blitzdb_stream_create_consumer(db, T("s"), T(name),
+                                      &(blitzdb_stream_consumer){.name = "c", .name_size = 1}));
+    for (unsigned i = 1; i <= pending_count; i++) {
+        const blitzdb_stream_pending pending = {{i, 0}, i % 3 != 0 ? "c" : NULL, i % 3 != 0, 7, 1};
+        OK(blitzdb_stream_set_pending(db, T("s"), T(name), &pending));
+    }
+}
+
 static blitzdb_status restore(void) {
     return blitzdb_restore(db, T("copy"), payload, size, NULL, NULL);
 }
@@ -69,6 +81,8 @@ Test(stream_read, survives_lack_of_memory) {
     blitzdb_status status = BLITZDB_NO_MEMORY;
     for (unsigned i = 1; i <= 20; i++)
         add_entry(i, i % 5 * 700, i * 100);
+    add_group("g", 600);
+    add_group("a", 5);
     OK(blitzdb_dump(db, T("s"), NULL, &payload, &size, NULL));
 
     for (unsigned nth = 1; status == BLITZDB_NO_MEMORY; nth++) {
@@ -97,5 +111,43 @@ Test(stream_read, refuses_ids_that_do_not_ascend) {
         const bool ascends = *offset_ms > 0 && *offset_ms < 2 * STEP;
         cr_assert_eq(blitzdb_rdb_load(db, &value, &stream), ascends ? BLITZDB_OK : BLITZDB_CORRUPT);
         blitzdb_value_destroy(stream);
+    }
+}
+
+static int expect_next_id(void *last_ms, const blitzdb_stream_pending *pending) {
+    *(uint64_t *)last_ms += 1;
+    cr_assert_eq(pending->id.ms, *(uint64_t *)last_ms);
+    return 0;
+}
+
+/* In an older version, the ids without a consumer precede the consumer's own ids, so they do not ascend. */
+Test(stream_read, sorts_the_ids_of_a_consumer) {
+    enum { COUNT = 1001 };
+    const blitzdb_dump_options options = {sizeof options, .stream_version = BLITZDB_RDB_REDIS_7_2};
+    uint64_t last_ms = 0;
+    add_group("g", COUNT);
+    OK(blitzdb_dump(db, T("s"), &options, &payload, &size, NULL));
+
+    OK(restore());
+
+    OK(blitzdb_stream_list_pending(db, T("copy"), &(blitzdb_stream_reader){T("g"), T("c")}, NULL,
+                                   expect_next_id, &last_ms, NULL));
+    cr_assert_eq(last_ms, COUNT);
+}
+
+/* The second id becomes equal to the first, in the group's list and then also in the consumer's list. */
+Test(stream_read, refuses_a_repeated_pending_id) {
+    static const uint8_t second_id[16] = {[7] = 2};
+    blitzdb_rdb_value value;
+    blitzdb_value *stream = NULL;
+    add_group("g", 2);
+    OK(blitzdb_dump(db, T("s"), NULL, &payload, &size, NULL));
+    OK(blitzdb_rdb_verify(payload, size, &value));
+
+    for (unsigned i = 0; i < 2; i++) {
+        uint8_t *id = memmem(payload, size, second_id, sizeof second_id);
+        cr_assert_not_null(id);
+        id[7] = 1;
+        cr_assert_eq(blitzdb_rdb_load(db, &value, &stream), BLITZDB_CORRUPT);
     }
 }
