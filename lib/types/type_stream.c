@@ -149,7 +149,8 @@ static uint64_t key_of(const struct bzd_heap *heap, struct bzd_slice item) {
     if (!has_id(at))
         return key_of_bytes(name_of(item));
     const uint64_t key = key_of_bytes(item);
-    return item.size >= 8 && *at >= BZD_ROW_ENTRY && at[6] < TWO_BYTES ? key >> 8 << 8 : key;
+    const bool has_short_ms = *at >= BZD_ROW_ENTRY && *at != LONG_MS;
+    return has_short_ms && item.size >= 8 && at[6] < TWO_BYTES ? key >> 8 << 8 : key;
 }
 
 /** Returns the sort key of a name that is given in two parts. */

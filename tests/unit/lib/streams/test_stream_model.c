@@ -64,10 +64,11 @@ blitzdb_status counted_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_
     return real_alloc(arena, size, ref_out);
 }
 
-/** Returns an id that grows with the entry's number, through every encoded width of both its parts. */
+/** Returns an id that grows with the entry's number, through every encoded width of both its parts. The
+ * factor is irregular, because zero bytes would hide a wrong mask. */
 static blitzdb_stream_id id_of(unsigned entry) {
     const uint64_t tick = entry / 320, rest = entry % 320;
-    return (blitzdb_stream_id){tick * tick * tick << 39,
+    return (blitzdb_stream_id){tick * tick * tick * 0x81C3A5976B,
                                rest < 264 ? rest : ((uint64_t)2 << (rest - 257)) + 8};
 }
 
