@@ -71,7 +71,10 @@ struct bzd_key_block {
     _Alignas(struct bzd_tracked_key) uint8_t bytes[];
 };
 
-/** Allocates a block with `size` bytes for one key, followed by new `room`. Returns the former, or NULL. */
+/**
+ * Allocates a block, and returns its first `size` bytes for one key, or NULL. The rest of the block becomes
+ * the `room` for later keys. Before the first block, the existing keys are added to the hash table.
+ */
 static void *add_block(struct bzd_optimistic *optimistic, const blitzdb_env *env, size_t size) {
     for (struct bzd_tracked_key *tracked = optimistic->keys; !has_hash_table(optimistic) && tracked != NULL;
          tracked = tracked->next)
