@@ -9,6 +9,7 @@ target_sources(
             editing.c
             request.c
             call.c
+            batch_copy.c
             bulk_add.c
             db_collection_read.c
             db_collection_write.c

@@ -68,4 +68,17 @@ struct bzd_request *bzd_request_copy(const struct bzd_request *request, const bl
 /** Copies a call as bzd_request_copy() copies a request. Its keys must have been checked. */
 struct bzd_call *bzd_call_copy(const struct bzd_call *call, const blitzdb_env *env);
 
+/** Returns the size of an element's value, or 0 if the request has no values. */
+static inline size_t bzd_request_value_size(const struct bzd_request *request, size_t index) {
+    return request->has_values ? request->elements[index].value_size : 0;
+}
+
+/** Returns the total size of the elements and their values. */
+static inline size_t bzd_request_bytes(const struct bzd_request *request) {
+    size_t bytes = 0;
+    for (size_t i = 0; i < request->count; i++)
+        bytes += request->elements[i].size + bzd_request_value_size(request, i);
+    return bytes;
+}
+
 #endif
