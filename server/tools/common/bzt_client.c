@@ -230,7 +230,6 @@ static enum bzt_outcome fail_to_parse(const struct bzt_client *client, enum bzt_
 
 enum bzt_outcome bzt_client_next(struct bzt_client *client, int timeout_ms, struct bzt_reply **reply_out,
                                  struct bzt_error *error) {
-    int64_t end_ms = bzs_clock_ms(CLOCK_MONOTONIC) + timeout_ms;
     for (;;) {
         enum bzt_read_result result = BZT_READ_MORE;
         if (!send_some(client, error))
@@ -243,9 +242,7 @@ enum bzt_outcome bzt_client_next(struct bzt_client *client, int timeout_ms, stru
             return fail_to_parse(client, result, error);
         if (bzt_client_unsent(client) > 0)
             continue;
-        int64_t left_ms = timeout_ms < 0 ? -1 : end_ms - bzs_clock_ms(CLOCK_MONOTONIC);
-        left_ms = timeout_ms >= 0 && left_ms < 0 ? 0 : left_ms;
-        enum bzt_wait waited = bzt_socket_wait(client->socket.fd, POLLIN, client->interrupt_fd, left_ms);
+        enum bzt_wait waited = bzt_socket_wait(client->socket.fd, POLLIN, client->interrupt_fd, timeout_ms);
         if (waited == BZT_WAIT_TIMEOUT)
             return BZT_TIMED_OUT;
         if (waited == BZT_WAIT_INTERRUPTED)

@@ -79,8 +79,10 @@ struct bzt_reply *bzt_client_read(struct bzt_client *client, struct bzt_error *e
 struct bzt_reply *bzt_client_call(struct bzt_client *client, struct bzt_error *error, ...)
     __attribute__((sentinel));
 
-/** Waits for the next reply or push, whatever it is. @param timeout_ms negative: no limit; 0: only what is
- * there */
+/**
+ * Waits for the next reply or push. `timeout_ms` limits the server's silence, not the time for the transfer.
+ * A negative value means no limit, and 0 takes only what has arrived.
+ */
 enum bzt_outcome bzt_client_next(struct bzt_client *client, int timeout_ms, struct bzt_reply **reply_out,
                                  struct bzt_error *error);
 

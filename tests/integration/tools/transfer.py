@@ -28,6 +28,7 @@ from redis_process import RedisProcess, redis_release  # noqa: E402
 from seed import default_seed  # noqa: E402
 from server_process import ServerProcess  # noqa: E402
 import transfer_costs  # noqa: E402
+import transfer_distant  # noqa: E402
 import transfer_hard  # noqa: E402
 import transfer_rdb  # noqa: E402
 import transfer_resume  # noqa: E402
@@ -797,7 +798,7 @@ def main():
     if shutil.which(options.redis) is None:
         return 77
     cases = CASES + transfer_hard.CASES + transfer_rdb.CASES + transfer_streams.CASES + transfer_whole.CASES
-    cases += transfer_costs.CASES + transfer_resume.CASES
+    cases += transfer_costs.CASES + transfer_distant.CASES + transfer_resume.CASES
     if redis_release(options.redis) >= (8, 0):
         cases.append(transfer_hard.unknown_type)
     chosen = [function for function in cases if not options.cases or function.__name__ in options.cases]
