@@ -5,6 +5,8 @@
 
 #include "bzt_interrupt.h"
 
+enum { SCAN_COUNT = 100 };
+
 bool cli_walk_connect(struct cli_session *session, struct bzt_error *error) {
     if (!cli_session_connect(session, error))
         return false;
@@ -48,7 +50,10 @@ static struct bzt_reply *step(struct cli_session *session, const char *cursor, s
     struct bzt_slice argv[8] = {{"SCAN", 4}, {cursor, strlen(cursor)}};
     char count[24];
     size_t argc = 2;
-    snprintf(count, sizeof count, "%" PRIu64, settings->count > 0 ? settings->count : 100);
+    /* A user who asks for pauses between the steps wants a slow scan. */
+    const size_t usual =
+        settings->interval_s > 0 ? SCAN_COUNT : bzt_client_scan_count(session->client, SCAN_COUNT);
+    snprintf(count, sizeof count, "%" PRIu64, settings->count > 0 ? settings->count : usual);
     const char *const options[][2] = {
         {"MATCH", settings->pattern}, {"COUNT", count}, {"TYPE", settings->type}};
     for (size_t i = 0; i < 3; i++) {
