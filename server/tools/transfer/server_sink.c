@@ -136,7 +136,7 @@ static bool check_length(struct server_sink *self, const struct bzx_entry *entry
     if (self->stream != NULL &&
         blitzdb_collection_length(self->stream, NULL, 0, entry->type, &length) != BLITZDB_OK)
         return false;
-    if (!bzx_pipeline_await(&self->pipeline, 0) || !bzx_pipeline_append(&self->pipeline, words, 2))
+    if (!bzx_pipeline_append(&self->pipeline, words, 2) || !bzx_pipeline_await(&self->pipeline, 0))
         return false;
     struct bzt_reply *reply = bzx_pipeline_read(&self->pipeline, command);
     if (reply == NULL)
@@ -163,7 +163,7 @@ static bool build_and_rename(struct server_sink *self, const struct bzx_entry *g
     if (!is_whole)
         bzx_tally_skip_key(self->sink.tally, "collection evicted or changed midway", given);
     else if (self->pipeline.has_refused_expiry)
-        bzx_pipeline_count_refused_expiry(&self->pipeline);
+        bzx_pipeline_count_refused_expiry(&self->pipeline, given);
     else if (!bzx_pipeline_send(&self->pipeline, pending, words, 3))
         return false;
     return send_step(self, (struct bzs_slice[]){{"DEL", 3}, temporary}, 2);
@@ -424,8 +424,7 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx
         return bzx_pipeline_join_batch(&self->pipeline, entry);
     if (!bzx_pipeline_send_batch(&self->pipeline, self->pipeline.puts - 1))
         return false;
-    bool is_large = entry->type != BLITZDB_TYPE_STRING && entry->value_size > SMALL_MAX;
-    bool may_be_late = is_large || (entry->expire_at_ms > BLITZDB_EXPIRE_MAX_MS && !self->is_blitzdb);
+    bool may_be_late = entry->expire_at_ms > BLITZDB_EXPIRE_MAX_MS && !self->is_blitzdb;
     if (!(may_be_late ? put_alone(self, entry) : put_entry(self, entry)))
         return false;
     bzx_pipeline_end_put(&self->pipeline);

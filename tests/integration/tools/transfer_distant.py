@@ -5,7 +5,7 @@ import select
 import socket
 import threading
 
-from transfer_costs import calls_of
+from transfer_costs import calls_of, import_entries
 from transfer_data import same
 from wire import client_of, expect
 
@@ -86,3 +86,15 @@ def scans_of_a_distant_server(place):
     client.ask("EVAL", "for i = 1, 500 do redis.call('SETRANGE', i, 65535, 'x') end", 0)
     run("-s", link.socket, "--estimate-compression")
     same("the bytes of the sample", calls_of(client, b"get") * 65536, 24 << 20)
+
+
+@case
+def large_collections_for_a_distant_server(place):
+    """A large collection costs one round trip. The limit leaves room for a tool that pauses between two keys."""
+    target, keys = place.redis(), 30
+    link, elements = SlowLink(place, target), [{"value": "x" * 100000}] * 3
+    import_entries(place, 0, ({"key": str(i), "list": elements} for i in range(keys)), "--dir", "data")
+    place.run(0, "dump", "--dir", "data", "-o", "all.dump")
+    place.run(0, "restore", "all.dump", "--no-state", "-s", link.socket)
+    same("the keys", sorted(map(int, client_of(target).ask("KEYS", "*"))), list(range(keys)))
+    expect(link.round_trips < 3 * keys, "%d round trips" % link.round_trips)

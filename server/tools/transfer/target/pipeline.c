@@ -16,10 +16,10 @@ static bool says(const struct bzt_reply *reply, const char *words) {
     return reply->type == BZT_ERROR && strstr(reply->text, words) != NULL;
 }
 
-void bzx_pipeline_count_refused_expiry(struct bzx_pipeline *pipeline) {
+void bzx_pipeline_count_refused_expiry(struct bzx_pipeline *pipeline, const struct bzx_entry *entry) {
     static const char reason[] = "expiry that the server refuses";
-    if (pipeline->entry != NULL)
-        bzx_tally_skip_key(pipeline->tally, reason, pipeline->entry);
+    if (entry != NULL)
+        bzx_tally_skip_key(pipeline->tally, reason, entry);
     else
         bzx_tally_skip(pipeline->tally, reason, 1);
 }
@@ -34,7 +34,7 @@ static bool count_reply(struct bzx_pipeline *pipeline, struct bzx_pending_comman
         return is_expiry_refused || reply->type != BZT_ERROR;
     }
     if (is_expiry_refused) {
-        bzx_pipeline_count_refused_expiry(pipeline);
+        bzx_pipeline_count_refused_expiry(pipeline, pipeline->entry);
     } else if (says(reply, "no such key")) { /* The temporary key expired before its rename. */
         tally->expired++;
     } else if (reply->type == BZT_NULL || says(reply, "BUSYKEY") ||

@@ -59,7 +59,8 @@ bool bzx_pipeline_send(struct bzx_pipeline *pipeline, struct bzx_pending_command
 bool bzx_pipeline_await(struct bzx_pipeline *pipeline, size_t left);
 
 /**
- * Appends a command whose reply the caller reads with bzx_pipeline_read(). No other reply may be outstanding.
+ * Appends a command whose reply the caller reads with bzx_pipeline_read(). All other replies must be awaited
+ * before that read, and also before this call if the command writes.
  */
 bool bzx_pipeline_append(struct bzx_pipeline *pipeline, const struct bzs_slice words[], size_t count);
 
@@ -78,7 +79,10 @@ bool bzx_pipeline_send_batch(struct bzx_pipeline *pipeline, uint64_t done);
  */
 void bzx_pipeline_end_put(struct bzx_pipeline *pipeline);
 
-/** Reports an expiry that the server refused. Servers differ in the latest expiry that they accept. */
-void bzx_pipeline_count_refused_expiry(struct bzx_pipeline *pipeline);
+/**
+ * Reports an expiry that the server refused, and names the key unless `entry` is NULL. Servers differ in the
+ * latest expiry that they accept.
+ */
+void bzx_pipeline_count_refused_expiry(struct bzx_pipeline *pipeline, const struct bzx_entry *entry);
 
 #endif
