@@ -11,6 +11,7 @@ target_sources(
             cluster_state.c
             recovered_shard.c
             router.c
+            request_window.c
             leader.c
             migration_target.c
             gossip.c

@@ -29,14 +29,18 @@ enum bzs_cluster_message_kind {
     BZS_REQUEST_PREPARE,
     BZS_REQUEST_FINISH,
     /* Responses, which repeat the attempt and step of their request. */
-    BZS_RESPONSE_OK, /**< The body is a byte of ::bzs_import_capabilities. Version 0.1.1 leaves it empty. */
-    BZS_RESPONSE_BUSY,
+    BZS_RESPONSE_OK,   /**< The body is a byte of ::bzs_import_capabilities. Version 0.1.1 leaves it empty. */
+    BZS_RESPONSE_BUSY, /**< The sender must repeat all requests that have not been acknowledged. */
     BZS_RESPONSE_RESTART, /**< This attempt has failed, and the body says why. */
     BZS_RESPONSE_REFUSED, /**< This attempt has failed, and another one would fail too. */
 };
 
-/** Flags for the types of key that the target of a migration accepts in pieces (blitzdb/piece.h). */
-enum bzs_import_capabilities { BZS_IMPORTS_COLLECTION_PIECES = 1, BZS_IMPORTS_STRING_PIECES = 2 };
+/** Flags for what the target of a migration accepts: keys in pieces (blitzdb/piece.h), and pipelining. */
+enum bzs_import_capabilities {
+    BZS_IMPORTS_COLLECTION_PIECES = 1,
+    BZS_IMPORTS_STRING_PIECES = 2,
+    BZS_IMPORTS_PIPELINED = 4,
+};
 
 /** A cluster message without its sender's slot map. */
 struct bzs_cluster_message {

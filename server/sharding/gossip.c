@@ -1,6 +1,5 @@
 #include "sharding/gossip.h"
 
-#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -12,7 +11,8 @@
 enum {
     RETRY_MS = 20,
     WARNING_MS = 60000,
-    BYTES_PER_MS = 4096, /* The rate at which a large request is assumed to be transferred and committed. */
+    BYTES_PER_MS = 1024, /* The rate at which a large request is assumed to be transferred and committed. */
+    LATENCY_TIMEOUTS_MAX = 4, /* Measured latency extends a wait by at most this many election timeouts. */
 };
 
 static const struct bzs_slot_range all_slots = {0, BZS_SLOTS - 1};
@@ -36,8 +36,8 @@ static void respond(struct bzs_leader *leader, const struct bzs_cluster_message 
                     enum bzs_cluster_message_kind kind) {
     if (!bzs_leader_is_current(leader))
         return;
-    const char capabilities =
-        BZS_IMPORTS_COLLECTION_PIECES | (leader->needs_whole_strings ? 0 : BZS_IMPORTS_STRING_PIECES);
+    const char capabilities = BZS_IMPORTS_PIPELINED | BZS_IMPORTS_COLLECTION_PIECES |
+                              (leader->needs_whole_strings ? 0 : BZS_IMPORTS_STRING_PIECES);
     const struct bzs_cluster_message message = {
         kind, request->attempt, request->step,
         kind >= BZS_RESPONSE_RESTART ? bzs_slice_of(leader->error)
@@ -225,9 +225,17 @@ static bool is_request(const struct bzs_cluster_message *request) {
 static void handle_response(struct bzs_leader *leader, int sender,
                             const struct bzs_cluster_message *message) {
     struct bzs_cluster_message *request = &leader->request;
-    if (!is_request(request) || message->attempt != request->attempt || message->step != request->step)
+    if (!is_request(request) || message->attempt != request->attempt || message->step > request->step ||
+        request->step - message->step >= leader->window.count)
         return;
-    request->kind = message->kind;
+    if (message->kind == BZS_RESPONSE_BUSY) {
+        leader->must_resend |= message->step == request->step;
+        return;
+    }
+    if (message->kind == BZS_RESPONSE_OK)
+        bzs_request_window_acknowledge(&leader->window, message->step, bzs_clock_ms(CLOCK_MONOTONIC));
+    if (message->kind != BZS_RESPONSE_OK || leader->window.count == 0)
+        request->kind = message->kind;
     leader->responder = sender;
     if (message->kind == BZS_RESPONSE_OK)
         leader->peer_capabilities = message->body.size > 0 ? (uint8_t)message->body.data[0] : 0;
@@ -269,11 +277,12 @@ static bool detect_failures(struct bzs_leader *leader, int64_t now_ms) {
     return true;
 }
 
-static void send_gossip(struct bzs_leader *leader) {
+/** All messages that arrived before `handled_ms` must have been handled. */
+static void send_gossip(struct bzs_leader *leader, int64_t handled_ms) {
     int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     if (leader->map.cluster_id == 0)
         return;
-    bool has_changed = detect_failures(leader, now_ms);
+    bool has_changed = detect_failures(leader, handled_ms);
     if (bzs_leader_update_members(leader) || has_changed)
         (void)bzs_leader_commit_map(leader);
     if (now_ms < leader->gossip_due_ms)
@@ -312,15 +321,22 @@ void bzs_gossip_tick(struct bzs_leader *leader) {
         bzs_migration_end_import(leader);
         (void)bzs_leader_commit_map(leader);
     }
-    while (bzs_leader_is_current(leader) && (received = bzs_cluster_next_message(leader->cluster)) != NULL) {
+    /* Later messages wait for the next tick, because a migration may never let the inbox become empty. */
+    const int64_t began_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    size_t left_bytes = leader->cluster->inbox_bytes;
+    while (left_bytes > 0 && bzs_leader_is_current(leader) &&
+           (received = bzs_cluster_next_message(leader->cluster)) != NULL) {
         struct bzs_cluster_message message;
+        left_bytes -= received->size;
         if (bzs_cluster_message_decode((struct bzs_slice){received->bytes, received->size}, &message,
                                        &leader->received_map))
             handle_message(leader, &message);
         free(received);
     }
     bzs_gossip_announce(leader->cluster);
-    send_gossip(leader);
+    send_gossip(leader, began_ms);
+    if (leader->cluster->inbox_bytes > 0)
+        bzs_cluster_wake(leader->cluster);
 }
 
 void bzs_gossip_forward_to_leader(struct bzs_cluster *cluster) {
@@ -339,43 +355,109 @@ void bzs_gossip_forward_to_leader(struct bzs_cluster *cluster) {
 
 /* ---- Requests ---- */
 
-/** After a delay, sends the request repeatedly until it is answered or times out. */
-static void send_until_answered(struct bzs_leader *leader, const char *address, int64_t delay_ms) {
+/** Repeats the unanswered requests after a BUSY response. */
+static void resend_all(struct bzs_leader *leader, const char *address) {
+    for (size_t i = 0; i < leader->window.count; i++) {
+        leader->window.requests[i].sent_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+        send_message(leader, address, &leader->window.requests[i].message);
+    }
+    leader->must_resend = false;
+}
+
+/**
+ * Waits for the response to the oldest request, and returns false if none arrives in time. A late response
+ * usually means a slow link, which duplicates would slow down further. So only the last request is repeated,
+ * at growing intervals. If an earlier request was lost, the response is BUSY.
+ */
+static bool await_oldest(struct bzs_leader *leader, const char *address) {
     struct bzs_cluster *cluster = leader->cluster;
-    int64_t transfer_ms = (int64_t)(leader->request.body.size / BYTES_PER_MS);
-    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC), due_ms = now_ms + delay_ms;
-    int64_t until_ms = due_ms + transfer_ms + bzs_leader_timeout_ms(leader);
-    while (is_request(&leader->request) && now_ms < until_ms && bzs_leader_is_current(leader)) {
-        if (now_ms >= due_ms) {
+    const struct bzs_request_window *window = &leader->window;
+    const size_t count = window->count;
+    const int64_t transfer_ms = (int64_t)(window->requests[0].message.body.size / BYTES_PER_MS);
+    const int64_t most_ms = LATENCY_TIMEOUTS_MAX * cluster->election_ms;
+    const int64_t expected_ms =
+        transfer_ms + (2 * window->latency_ms < most_ms ? 2 * window->latency_ms : most_ms);
+    int64_t interval_ms = expected_ms + cluster->election_ms / 2;
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC), began_ms = now_ms, sent_ms = now_ms;
+    while (is_request(&leader->request) && window->count == count) {
+        if (now_ms - began_ms >= expected_ms + bzs_leader_timeout_ms(leader) ||
+            !bzs_leader_is_current(leader))
+            return false;
+        if (leader->must_resend && now_ms - sent_ms >= RETRY_MS) {
+            resend_all(leader, address);
+            sent_ms = now_ms;
+            if (leader->request.kind == BZS_REQUEST_BEGIN)
+                began_ms = now_ms; /* The target may need any time to delete its orphaned keys. */
+        } else if (now_ms - sent_ms >= interval_ms) {
             send_message(leader, address, &leader->request);
-            due_ms = now_ms + transfer_ms + cluster->election_ms / 2;
+            sent_ms = now_ms;
+            interval_ms += transfer_ms;
         }
         bzs_cluster_sleep(cluster, RETRY_MS);
         now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
         bzs_cluster_complete_request(cluster, bzs_cluster_next_request(cluster), BZS_CLUSTER_BUSY);
         bzs_gossip_tick(leader);
     }
+    return true;
+}
+
+void bzs_gossip_cancel_requests(struct bzs_leader *leader) {
+    bzs_request_window_clear(&leader->window);
+    leader->request.kind = BZS_MESSAGE_GOSSIP;
+}
+
+/** Records why the requests have failed, cancels them, and returns false. */
+static bool fail_requests(struct bzs_leader *leader) {
+    const enum bzs_cluster_message_kind response = leader->request.kind;
+    bzs_gossip_cancel_requests(leader);
+    if (!bzs_leader_is_current(leader))
+        return false;
+    if (response == BZS_REQUEST_MEET)
+        return bzs_leader_fail(leader, "the other group does not answer, but the MEET may still take effect");
+    const char *error = response < BZS_RESPONSE_OK ? "the other group does not answer" : leader->peer_error;
+    bool is_permanent = response == BZS_RESPONSE_REFUSED || response == BZS_REQUEST_BEGIN;
+    return is_permanent ? bzs_leader_refuse(leader, error) : bzs_leader_fail(leader, error);
+}
+
+/** Waits until all requests are answered or, unless `needs_all` is true, until the window has room. */
+static bool await_window(struct bzs_leader *leader, const char *address, bool needs_all) {
+    while (is_request(&leader->request) && (needs_all || bzs_request_window_is_full(&leader->window)))
+        if (!await_oldest(leader, address))
+            return fail_requests(leader);
+    return (leader->request.kind < BZS_RESPONSE_RESTART && bzs_leader_is_current(leader)) ||
+           fail_requests(leader);
+}
+
+/** Sends a request as the next step, unless an earlier request has failed. */
+static void send_next(struct bzs_leader *leader, const char *address, struct bzs_pending_request pending) {
+    if (leader->request.kind >= BZS_RESPONSE_RESTART || !bzs_leader_is_current(leader)) {
+        free(pending.owned_body);
+        return;
+    }
+    pending.message.attempt = leader->request.attempt;
+    pending.message.step = leader->request.step + 1;
+    pending.sent_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    leader->request = pending.message;
+    leader->must_resend = false;
+    bzs_request_window_add(&leader->window, pending);
+    send_message(leader, address, &leader->request);
+}
+
+bool bzs_gossip_await_responses(struct bzs_leader *leader, const char *address) {
+    return await_window(leader, address, true);
 }
 
 bool bzs_gossip_request(struct bzs_leader *leader, const char *address, enum bzs_cluster_message_kind kind,
                         struct bzs_slice body) {
-    struct bzs_cluster_message *request = &leader->request;
-    assert(!is_request(request)); /* At most one request is outstanding. */
-    *request = (struct bzs_cluster_message){kind, request->attempt, request->step + 1, body};
-    send_until_answered(leader, address, 0);
-    while (request->kind == BZS_RESPONSE_BUSY) {
-        request->kind = kind;
-        send_until_answered(leader, address, RETRY_MS);
-    }
-    enum bzs_cluster_message_kind response = request->kind;
-    request->kind = BZS_MESSAGE_GOSSIP;
-    if (!bzs_leader_is_current(leader))
-        return false;
-    if (response == BZS_RESPONSE_OK)
-        return true;
-    if (response == BZS_REQUEST_MEET)
-        return bzs_leader_fail(leader, "the other group does not answer, but the MEET may still take effect");
-    const char *error = response == kind ? "the other group does not answer" : leader->peer_error;
-    bool is_permanent = response == BZS_RESPONSE_REFUSED || response == BZS_REQUEST_BEGIN;
-    return is_permanent ? bzs_leader_refuse(leader, error) : bzs_leader_fail(leader, error);
+    send_next(leader, address, (struct bzs_pending_request){.message = {kind, .body = body}});
+    return bzs_gossip_await_responses(leader, address);
+}
+
+bool bzs_gossip_send_batch(struct bzs_leader *leader, const char *address, struct bzs_rdb_payload batch) {
+    struct bzs_cluster *cluster = leader->cluster;
+    const struct bzs_cluster_message message = {BZS_REQUEST_STORE, .body = {batch.data, batch.size}};
+    send_next(leader, address, (struct bzs_pending_request){message, .owned_body = batch.data});
+    bzs_cluster_complete_request(cluster, bzs_cluster_next_request(cluster), BZS_CLUSTER_BUSY);
+    bzs_gossip_tick(leader);
+    return await_window(leader, address, (leader->peer_capabilities & BZS_IMPORTS_PIPELINED) == 0);
 }

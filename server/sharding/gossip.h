@@ -37,6 +37,18 @@ void bzs_gossip_tick(struct bzs_leader *leader);
 bool bzs_gossip_request(struct bzs_leader *leader, const char *address, enum bzs_cluster_message_kind kind,
                         struct bzs_slice body);
 
+/**
+ * Sends a STORE request like bzs_gossip_request(), but waits only until the window has room for another
+ * request. It takes ownership of the batch. A failure may be reported by a later call.
+ */
+bool bzs_gossip_send_batch(struct bzs_leader *leader, const char *address, struct bzs_rdb_payload batch);
+
+/** Waits until all requests have been answered. */
+bool bzs_gossip_await_responses(struct bzs_leader *leader, const char *address);
+
+/** Discards the unanswered requests, and ignores their responses from now on. */
+void bzs_gossip_cancel_requests(struct bzs_leader *leader);
+
 /** On a member that is not the leader, forwards MEET requests to the leader and drops all other messages. */
 void bzs_gossip_forward_to_leader(struct bzs_cluster *cluster);
 

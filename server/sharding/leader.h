@@ -10,6 +10,7 @@
 #define BLITZDB_SERVER_LEADER_H
 
 #include "sharding/cluster_state.h"
+#include "sharding/request_window.h"
 
 /**
  * How many election timeouts the leader waits for a response or a long command. The shorter limit applies
@@ -27,8 +28,10 @@ struct bzs_leader {
     bool is_permanent; /**< Another attempt would fail with the same error. */
     int64_t gossip_due_ms, warning_due_ms;
     int64_t last_contact_ms[BZS_SHARDS_MAX];
-    /** The last request sent. Its `kind` is replaced by that of the response. */
+    /** The last request sent. Its `kind` is replaced by that of its response, or of any failure response. */
     struct bzs_cluster_message request;
+    struct bzs_request_window window;
+    bool must_resend; /**< The response to the last request was BUSY. */
     /** The shard that has answered the request. It is negative if that shard's map was not merged. */
     int responder;
     char peer_error[BZS_CLUSTER_ERROR_SIZE]; /**< The error text of the response. */

@@ -26,9 +26,11 @@
  * 6. The source deletes the keys of the slots in the background (bzs_leader_delete_orphans()).
  *
  * A large key is sent in pieces (large_keys.h), if the target's response to BEGIN says that it accepts them.
- * Each piece is an ordinary small write on the target, and the source waits for the commit of each batch. In
+ * Each piece is an ordinary small write on the target, which commits each batch before it starts the next. In
  * steps 3 and 4 only the changes of such a key are sent. If they take more than one piece in step 4, the
  * source lifts the pause for all slots except the slot of that key, and returns to step 3.
+ *
+ * The source pipelines its requests (request_window.h), if the target's response to BEGIN allows that.
  *
  * Before the commit point the source has all the data, so a failure only ends the attempt. A write that names
  * no keys, such as FLUSHALL, on either side also ends the attempt. The source then starts again at step 1,

@@ -38,10 +38,13 @@ struct source {
     enum { COPYING, CUTOVER, CUTOVER_ABORTED, FINAL_CUTOVER } phase;
 };
 
+static const char *target_address(const struct source *source) {
+    return source->leader->map.shards[source->migration.peer].members[0].address;
+}
+
 static bool send_request(struct source *source, enum bzs_cluster_message_kind kind, const void *body,
                          size_t size) {
-    const struct bzs_shard *peer = &source->leader->map.shards[source->migration.peer];
-    return bzs_gossip_request(source->leader, peer->members[0].address, kind, (struct bzs_slice){body, size});
+    return bzs_gossip_request(source->leader, target_address(source), kind, (struct bzs_slice){body, size});
 }
 
 static bool set_fence(struct source *source, enum bzs_fence fence) {
@@ -49,14 +52,22 @@ static bool set_fence(struct source *source, enum bzs_fence fence) {
 }
 
 static bool send_batch(struct source *source) {
-    size_t size = source->batch.size;
-    source->batch.size = 0;
-    if (size > BATCH_BYTES_MAX)
+    const struct bzs_rdb_payload batch = source->batch;
+    if (batch.size > BATCH_BYTES_MAX)
         return bzs_leader_refuse(
             source->leader,
             "a key that cannot be sent in pieces is larger than 1 GiB; upgrade the other group");
-    return bzs_leader_check_keyless_writes(source->leader) &&
-           (size == 0 || send_request(source, BZS_REQUEST_STORE, source->batch.data, size));
+    if (!bzs_leader_check_keyless_writes(source->leader))
+        return false;
+    if (batch.size == 0)
+        return true;
+    source->batch = bzs_cluster_message_buffer();
+    return bzs_gossip_send_batch(source->leader, target_address(source), batch);
+}
+
+/** Waits until the target has committed all keys so far, so that paused clients never wait for a backlog. */
+static bool finish_round(struct source *source) {
+    return send_batch(source) && bzs_gossip_await_responses(source->leader, target_address(source));
 }
 
 static bool send_batch_if_full(struct source *source) {
@@ -200,7 +211,7 @@ static bool send_all(struct source *source) {
                 send_keys(source, &keys);
         bzs_key_set_clear(&keys);
     } while (is_ok && scan.cursor != 0);
-    return is_ok && send_batch(source);
+    return is_ok && finish_round(source);
 }
 
 /**
@@ -216,7 +227,7 @@ static bool catch_up(struct source *source, size_t rounds_max) {
         struct bzs_key_set keys = bzs_cluster_take_dirty_keys(source->leader->cluster);
         uint64_t pieces_before = source->extra_pieces;
         source->extra_pieces = 0;
-        is_ok = set_fence(source, BZS_FENCE_TRACK_WRITES) && send_keys(source, &keys) && send_batch(source);
+        is_ok = set_fence(source, BZS_FENCE_TRACK_WRITES) && send_keys(source, &keys) && finish_round(source);
         is_close = keys.map.count <= FINAL_KEYS_MAX &&
                    (source->extra_pieces == 0 || source->extra_pieces >= pieces_before);
         bzs_key_set_clear(&keys);
@@ -302,6 +313,7 @@ static bool attempt(struct bzs_leader *leader) {
     if (has_migrated)
         /* If this request is lost, the target learns the outcome from gossip. */
         (void)send_request(&source, BZS_REQUEST_FINISH, NULL, 0);
+    bzs_gossip_cancel_requests(leader);
     bzs_large_keys_clear(&source.large_keys);
     return has_migrated;
 }

@@ -216,10 +216,12 @@ enum bzs_cluster_message_kind bzs_migration_handle_request(struct bzs_leader *le
     if (request->kind == BZS_REQUEST_BEGIN && migration->stage == BZS_MIGRATION_NONE &&
         leader->map.has_orphans)
         return BZS_RESPONSE_BUSY;
+    if (is_begun && request->step > leader->import_step + 1)
+        return BZS_RESPONSE_BUSY; /* An earlier request was lost. */
     bool is_done;
     if (request->kind == BZS_REQUEST_BEGIN)
         is_done = begin(leader, sender, request);
-    else if (!is_begun || request->step != leader->import_step + 1)
+    else if (!is_begun)
         is_done = bzs_leader_fail(leader, "its leader has changed");
     else
         is_done = request->kind == BZS_REQUEST_STORE ? store(leader, request->body) : prepare(leader);
