@@ -11,6 +11,8 @@
  * keeps one thread from bzs_job_pool_reserve() until it is stopped.
  *
  * Any thread may call these functions. No other lock is taken while the pool's mutex is held.
+ *
+ * Password hashes, long commands and long scripts run on their worker if the pool cannot create a thread.
  */
 #ifndef BLITZDB_SERVER_JOB_POOL_H
 #define BLITZDB_SERVER_JOB_POOL_H

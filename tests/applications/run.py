@@ -158,8 +158,9 @@ def try_program(path, options):
 
 def write_table(page, rows, total):
     """Replaces the text between the two marks."""
-    lines = [total, "", "| Program | Workload | Features used | Works |", "|---|---|---|---|"]
-    lines += ["| %s |" % " | ".join(row) for row in sorted(rows, key=lambda row: row[0].lower())]
+    lines = [total, "", "| Program | Workload | Features used |", "|---|---|---|"]
+    for program, job, features, works in sorted(rows, key=lambda row: row[0].lower()):
+        lines.append("| %s | %s | %s |" % (program, job, features if works == "yes" else "FAILS" + works.removeprefix("no")))
     before, _, behind = re.split(r"(?<=<!-- table -->)|(?=<!-- end of table -->)", page.read_text())
     page.write_text("\n\n".join([before, "\n".join(lines), behind]))
 
