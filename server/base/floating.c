@@ -140,7 +140,8 @@ static struct decimal shortest(struct interval in) {
         number.digits /= 10;
         unit *= 10;
     }
-    for (; rest >= in.width && number.exponent <= in.exponent; number.exponent--) {
+    /* As in Redis, the bottom of the interval is accepted only if it needs no digits of the fraction. */
+    for (; rest > in.width || (rest == in.width && number.exponent < in.exponent); number.exponent--) {
         number.digits = number.digits * 10 + (rest * 10 >> in.point);
         rest = rest * 10 & (unit - 1);
         in.width *= 10;
