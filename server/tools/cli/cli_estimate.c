@@ -60,18 +60,15 @@ static bool ask_types(struct estimate *estimate, const struct bzt_reply *keys,
     return true;
 }
 
-/** Clears the type of each key whose value is too large, and drops the keys after the sample is full. */
-static bool ask_sizes(struct estimate *estimate, struct bzt_reply *keys, const struct sampled_type *found[]) {
-    const size_t count = keys->count;
-    uint64_t bytes = estimate->bytes;
+/** Clears the type of each key whose value is too large. */
+static bool ask_sizes(struct estimate *estimate, const struct bzt_reply *keys,
+                      const struct sampled_type *found[]) {
     for (size_t i = 0; i < keys->count; i++)
         if (found[i] != NULL && !cli_walk_ask(estimate->session, found[i]->measure,
                                               found[i]->measure_subcommand, &keys->elements[i]))
             return false;
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < keys->count; i++) {
         int64_t number;
-        if (bytes < SAMPLE_BYTES)
-            keys->count = i + 1;
         if (found[i] == NULL)
             continue;
         struct bzt_reply *size = read_reply(estimate);
@@ -79,8 +76,6 @@ static bool ask_sizes(struct estimate *estimate, struct bzt_reply *keys, const s
             return false;
         if (!bzt_reply_number(size, &number) || number > found[i]->size_max)
             found[i] = NULL;
-        else
-            bytes += (uint64_t)number;
         bzt_reply_destroy(size);
     }
     return true;
@@ -117,16 +112,14 @@ static bool copy_values(struct estimate *estimate, const struct bzt_reply *keys,
 
 static bool take_keys(void *user, const struct bzt_reply *keys) {
     struct estimate *estimate = user;
-    struct bzt_reply sample = *keys;
     char detail[64];
     const struct sampled_type **found = (const struct sampled_type **)calloc(keys->count + 1, sizeof(void *));
     bzt_error_set(&estimate->error, "out of memory");
     estimate->has_failed = found == NULL || !ask_types(estimate, keys, found) ||
-                           !ask_sizes(estimate, &sample, found) || !copy_values(estimate, &sample, found);
+                           !ask_sizes(estimate, keys, found) || !copy_values(estimate, keys, found);
     free((void *)found);
-    estimate->keys += sample.count;
-    estimate->is_complete =
-        sample.count == keys->count && estimate->keys < SAMPLE_KEYS && estimate->bytes < SAMPLE_BYTES;
+    estimate->keys += keys->count;
+    estimate->is_complete = estimate->keys < SAMPLE_KEYS && estimate->bytes < SAMPLE_BYTES;
     snprintf(detail, sizeof detail, "%" PRIu64 " keys", estimate->keys);
     progress_line_show(&estimate->progress, -1, detail);
     return !estimate->has_failed && estimate->is_complete;

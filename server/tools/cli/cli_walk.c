@@ -5,8 +5,6 @@
 
 #include "bzt_interrupt.h"
 
-enum { SCAN_COUNT = 100 };
-
 bool cli_walk_connect(struct cli_session *session, struct bzt_error *error) {
     if (!cli_session_connect(session, error))
         return false;
@@ -50,10 +48,7 @@ static struct bzt_reply *step(struct cli_session *session, const char *cursor, s
     struct bzt_slice argv[8] = {{"SCAN", 4}, {cursor, strlen(cursor)}};
     char count[24];
     size_t argc = 2;
-    /* A user who asks for pauses between the steps wants a slow scan. */
-    const size_t usual =
-        settings->interval_s > 0 ? SCAN_COUNT : bzt_client_scan_count(session->client, SCAN_COUNT);
-    snprintf(count, sizeof count, "%" PRIu64, settings->count > 0 ? settings->count : usual);
+    snprintf(count, sizeof count, "%" PRIu64, settings->count > 0 ? settings->count : 100);
     const char *const options[][2] = {
         {"MATCH", settings->pattern}, {"COUNT", count}, {"TYPE", settings->type}};
     for (size_t i = 0; i < 3; i++) {

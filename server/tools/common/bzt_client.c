@@ -24,9 +24,8 @@ struct bzt_client {
     int interrupt_fd;
     unsigned protocol;
     unsigned read_timeout_ms;
-    int64_t round_trip_ns; /**< The duration of the fastest bzt_client_call(), or 0 before the first. */
-    struct bzs_input out;  /**< to be sent */
-    struct bzs_input in;   /**< received and not yet parsed */
+    struct bzs_input out; /**< to be sent */
+    struct bzs_input in;  /**< received and not yet parsed */
     struct bzt_reader reader;
     char name[BZT_ENDPOINT_NAME_SIZE];
     struct bzt_error login_refusal; /**< empty: there was none */
@@ -279,23 +278,10 @@ struct bzt_reply *bzt_client_call(struct bzt_client *client, struct bzt_error *e
     va_start(words, error);
     bool fine = append_list(client, words);
     va_end(words);
-    if (!fine) {
-        bzt_error_set(error, "out of memory");
-        return NULL;
-    }
-    const int64_t began_ns = bzs_clock_ns(CLOCK_MONOTONIC);
-    struct bzt_reply *reply = bzt_client_read(client, error);
-    const int64_t duration_ns = bzs_clock_ns(CLOCK_MONOTONIC) - began_ns;
-    if (client->round_trip_ns == 0 || duration_ns < client->round_trip_ns)
-        client->round_trip_ns = duration_ns;
-    return reply;
-}
-
-size_t bzt_client_scan_count(const struct bzt_client *client, size_t least) {
-    enum { NS_PER_KEY = 4000 }; /* A server needs only a fraction of this time to scan a key. */
-    const int64_t count = client->round_trip_ns / NS_PER_KEY;
-    const size_t limited = count < BZT_SCAN_COUNT_MAX ? (size_t)count : BZT_SCAN_COUNT_MAX;
-    return limited > least ? limited : least;
+    if (fine)
+        return bzt_client_read(client, error);
+    bzt_error_set(error, "out of memory");
+    return NULL;
 }
 
 void bzt_client_take_any_size(struct bzt_client *client) {

@@ -86,15 +86,6 @@ struct bzt_reply *bzt_client_call(struct bzt_client *client, struct bzt_error *e
 enum bzt_outcome bzt_client_next(struct bzt_client *client, int timeout_ms, struct bzt_reply **reply_out,
                                  struct bzt_error *error);
 
-/** A SCAN of this many keys blocks Redis for a few milliseconds. */
-enum { BZT_SCAN_COUNT_MAX = 8192 };
-
-/**
- * Returns the COUNT for a SCAN, which is `least` for a nearby server. The steps of a scan cannot be
- * pipelined, so the count grows with the round-trip time that bzt_client_call() has measured.
- */
-size_t bzt_client_scan_count(const struct bzt_client *client, size_t least);
-
 /** From now on a reply may be as large as memory allows. */
 void bzt_client_take_any_size(struct bzt_client *client);
 

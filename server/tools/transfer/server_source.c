@@ -16,8 +16,7 @@
 
 enum {
     SCAN_COUNT = 512,
-    TRANSACTION_KEYS_MAX = 256,
-    GROUP_KEYS_MAX = 2 * BZT_SCAN_COUNT_MAX, /* SCAN may return more keys than its COUNT. */
+    GROUP_KEYS_MAX = 256,
     GROUP_BYTES_MAX = 4 << 20,
     LARGE_BYTES = 256 << 10,  /* a collection of this size is fetched alone */
     GUESSED_BYTES = 64 << 10, /* assumed if the server reports no size */
@@ -114,7 +113,7 @@ static bool is_scan_answer(const struct bzt_reply *reply) {
 static bool scan(struct server_source *self, struct bzx_failure *failure) {
     char cursor[NUMBER_SIZE], count[NUMBER_SIZE];
     (void)snprintf(cursor, sizeof cursor, "%" PRIu64, self->cursor);
-    (void)snprintf(count, sizeof count, "%zu", bzt_client_scan_count(self->client, SCAN_COUNT));
+    (void)snprintf(count, sizeof count, "%d", SCAN_COUNT);
     bool is_appended = self->pattern != NULL
                            ? bzt_client_append_words(self->client, "SCAN", cursor, "MATCH", self->pattern,
                                                      "COUNT", count, NULL)
@@ -273,8 +272,6 @@ static bool append_end(struct server_source *self) {
 /* Returns true if two keys of the batch may be in one transaction. */
 static bool go_together(const struct server_source *self, size_t one, size_t other) {
     const struct bzt_reply *keys = batch_keys(self)->elements;
-    if (one / TRANSACTION_KEYS_MAX != other / TRANSACTION_KEYS_MAX)
-        return false;
     return !self->has_slots || blitzdb_slot_of(keys[one].text, keys[one].size) ==
                                    blitzdb_slot_of(keys[other].text, keys[other].size);
 }

@@ -5,7 +5,7 @@ import select
 import socket
 import threading
 
-from transfer_costs import calls_of, import_entries
+from transfer_costs import import_entries
 from transfer_data import same
 from wire import client_of, expect
 
@@ -62,30 +62,6 @@ def reply_that_arrives_slowly(place):
     link = SlowLink(place, source, bytes_per_trip=10000)
     place.run(0, "import", "--from", "unix://" + link.socket, "--from-timeout", 3, "-s", target.socket)
     same("the value", client_of(target).ask("GET", "k"), value)
-
-
-@case
-def scans_of_a_distant_server(place):
-    """A distant server is scanned in few steps, but its transactions stay short."""
-    far, near, keys = place.redis(), place.blitzdb(), 10000
-    client, link = client_of(far), SlowLink(place, far)
-    client.ask("MSET", *(i // 2 for i in range(2 * keys)))
-
-    def run(*words, scanned=client):
-        scanned.ask("CONFIG", "RESETSTAT")
-        output = place.run(0, *words)
-        expect(calls_of(scanned, b"scan") <= 3, "%r: %d steps" % (words, calls_of(scanned, b"scan")))
-        return output
-
-    run("import", "--from", "unix://" + link.socket, "-s", near.socket)
-    expect(calls_of(client, b"exec") >= keys / 256, "a transaction has at most 256 keys")
-    run("import", "--verify", "--from", "unix://" + near.socket, "-s", link.socket, scanned=client_of(near))
-    same("the listed keys", len(set(run("-s", link.socket, "--scan").split())), keys)
-
-    client.ask("FLUSHALL")
-    client.ask("EVAL", "for i = 1, 500 do redis.call('SETRANGE', i, 65535, 'x') end", 0)
-    run("-s", link.socket, "--estimate-compression")
-    same("the bytes of the sample", calls_of(client, b"get") * 65536, 24 << 20)
 
 
 @case

@@ -17,7 +17,6 @@ enum {
     GUESSED_BYTES = 16 << 10, /* assumed if the server reports no size */
     RETRY_TIMEOUT_MS = 60000, /* how long a failover may take */
     PAUSE_MS = 100,
-    SCAN_COUNT = 1000,
 };
 
 /* The connection to one master. */
@@ -99,7 +98,6 @@ static bool connect_link(struct server_side *self, size_t master) {
     struct bzt_reply *reply = bzt_client_call(link->client, &error, "PEXPIRETIME", "", NULL);
     if (reply == NULL)
         return bzx_server_fail(link->client, &error, &self->error);
-    self->side.scan_count = bzt_client_scan_count(link->client, self->side.scan_count);
     link->has_expire_time = !bzt_reply_is_error(reply, "ERR");
     bzt_reply_destroy(reply);
     self->may_retry = false;
@@ -217,13 +215,10 @@ static bool try_scan(struct server_side *self, size_t *count_out) {
         return true;
     }
     unsigned keyspace = self->keyspaces.list[self->index].number;
-    char count[BZS_DECIMAL_SIZE + 1];
-    (void)snprintf(count, sizeof count, "%zu",
-                   self->side.scan_count > SCAN_COUNT ? self->side.scan_count : SCAN_COUNT);
     const char *pattern = self->choice.pattern != NULL ? self->choice.pattern : "*";
     if (!select_keyspace(self, self->master, keyspace))
         return false;
-    if (!bzt_client_append_words(link->client, "SCAN", self->cursor, "MATCH", pattern, "COUNT", count, NULL))
+    if (!bzt_client_append_words(link->client, "SCAN", self->cursor, "MATCH", pattern, "COUNT", "1000", NULL))
         return bzx_fail_memory(&self->error);
     self->batch = receive_typed(self, link, "SCAN", BZT_ARRAY);
     return self->batch != NULL && take_batch(self, keyspace, count_out);

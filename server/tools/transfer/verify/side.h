@@ -37,7 +37,6 @@ struct bzx_side {
                                     struct bzx_failure *failure);
     void (*close)(struct bzx_side *side);
     size_t masters;
-    size_t scan_count;  /**< the COUNT for a server's SCAN, which the caller may raise */
     uint64_t total;     /**< the number of keys at the start */
     const char *run_id; /**< the first master's run_id, or NULL if that is unknown */
 };

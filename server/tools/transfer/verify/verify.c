@@ -14,7 +14,7 @@
 #include "verify/side.h"
 
 enum {
-    BATCH_KEYS = BZT_SCAN_COUNT_MAX + 1024, /* SCAN may return more keys than its COUNT. */
+    BATCH_KEYS = 1024,
     SUSPECTS_MAX = 1 << 16,
     SUSPECT_BYTES_MAX = 16 << 20, /* the total size of their names */
     PAUSE_MS = 250,               /* before each round */
@@ -195,10 +195,6 @@ static bool check_batch(struct comparison *self, const struct bzx_side *side, st
 }
 
 static bool check_side(struct comparison *self, struct bzx_side *side) {
-    /* Each batch costs round trips to both sides, so the more distant side decides its size. */
-    const struct bzx_side *other = side == self->source ? self->target : self->source;
-    if (side->scan_count < other->scan_count)
-        side->scan_count = other->scan_count;
     while (!bzt_interrupted()) {
         struct bzx_side_key *keys = NULL;
         size_t count = 0;
