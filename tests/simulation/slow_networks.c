@@ -42,6 +42,7 @@ static void a_saturated_network_keeps_its_leader(void) {
     const uint64_t position = write_value(leader, LARGE_BYTES);
     expect_steady(leader, 24 * TIMEOUT);
     expect_sent_once(beside(leader), position);
+    expect(strstr(leader->process.last_warning, "check the network") != NULL, "the leader warns");
 }
 
 /** The other follower is down, so the lease depends on the one that catches up. */

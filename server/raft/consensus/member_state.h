@@ -38,7 +38,7 @@ struct bzs_peer_state {
      * match, it sends only the entries before `probe_end`.
      */
     uint64_t unsent, probe_end;
-    int64_t resent_ms; /**< On the leader: when a rejection last made it send entries again. */
+    int64_t resent_ms; /**< On the leader: when entries were last sent again after a rejection. */
     /**
      * On the leader: the peer has requested the bytes from `fetched_offset` to `fetched_end` of the snapshot
      * with the index `fetched_index`. That index is 0 if there is no request.
@@ -250,10 +250,11 @@ struct bzs_member {
     int64_t transfer_ms; /**< The time at which the member started a leadership transfer, or 0. */
     /** The index of the last configuration that it has appended in this term, or 0. */
     uint64_t own_configuration_index;
-    /** A learner has caught up if it has this entry, which was the last committed one a moment ago. */
+    /** A learner has caught up if it has this entry. It is set to the commit index once per election timeout.
+     */
     uint64_t catch_up_index;
     int64_t pipeline_ms; /**< The time between pipelined proposals, or 0 if they are not pipelined. */
-    int64_t proposed_ms; /**< When it last proposed an entry. */
+    int64_t proposed_ms; /**< When the member last proposed an entry. */
     /** The index in the configuration of the follower that ::BZS_WORK_READ served last. */
     unsigned read_turn;
     char proposal[]; /**< Room for a proposal of ::BZS_ENTRY_SIZE_MAX bytes. */
@@ -359,8 +360,10 @@ struct bzs_peer_state *bzs_member_peer(struct bzs_member *member, uint64_t id);
 uint64_t bzs_member_match_index(const struct bzs_member *member, uint64_t id);
 /** Returns a number that describes a follower, for bzs_member_quorum_value(). */
 typedef int64_t bzs_peer_value_fn(const struct bzs_member *member, const struct bzs_peer_state *follower);
-/** Returns the highest value that a quorum (a majority of the voters) reaches. The leader counts as
- * INT64_MAX. */
+/**
+ * Returns the largest number N such that a quorum (a majority of the voters) has a value of at least N. The
+ * leader's own value is INT64_MAX.
+ */
 int64_t bzs_member_quorum_value(struct bzs_member *member, bzs_peer_value_fn *value_of);
 
 /**

@@ -11,8 +11,7 @@
 
 #include "raft/consensus/member_state.h"
 
-/** Decides whether to pipeline proposals, which pays if a round trip takes longer than a sync, and how often.
- */
+/** Sets `pipeline_ms`. Proposals are pipelined only if a round trip to a quorum takes longer than a sync. */
 void bzs_propose_choose_interval(struct bzs_member *member);
 /** Returns when the pause after a pipelined proposal ends, or INT64_MAX if there is no pause. */
 int64_t bzs_propose_due_ms(const struct bzs_member *member);

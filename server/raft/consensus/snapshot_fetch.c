@@ -30,7 +30,9 @@ static bool is_needed(const struct bzs_member *member, const struct bzs_raft_mes
 static void request_chunks(struct bzs_member *member) {
     struct bzs_pending_snapshot *pending = &member->pending;
     const uint64_t chunk_bytes = member->setup.chunk_bytes;
-    const uint64_t window_end = pending->received_end - pending->received.size + WINDOW_CHUNKS * chunk_bytes;
+    /* A 0.1.1 leader sends no pings, and its heartbeats would wait behind a full window. */
+    const unsigned chunks = (pending->install.flags & BZS_RAFT_UPGRADED) != 0 ? WINDOW_CHUNKS : 1;
+    const uint64_t window_end = pending->received_end - pending->received.size + chunks * chunk_bytes;
     for (; pending->requested_end < window_end && pending->requested_end < pending->install.size;
          pending->requested_end += chunk_bytes) {
         pending->progress_ms = member->now_ms;
@@ -66,7 +68,7 @@ void bzs_snapshot_fetch_receive_install(struct bzs_member *member, const struct 
     struct bzs_pending_snapshot *pending = &member->pending;
     pending->install_until_ms = member->now_ms + member->setup.election_ms;
     if (is_fetching_from(pending, install)) {
-        /* This message would have waited behind the chunks, so they or their requests were lost. */
+        /* InstallSnapshot cannot overtake the chunks. If they are overdue, they must be requested again. */
         if (!bzs_member_is_within(member, pending->progress_ms, BZS_ELECTION_HEARTBEATS))
             pending->requested_end = pending->received_end;
     } else if (pending->stage != BZS_PENDING_NONE) {
