@@ -202,7 +202,7 @@ static void count_list(struct bzd_index *index, struct bzd_pair_changes *changes
         changes->is_incomplete = true;
         return;
     }
-    /* A removed value may be uncounted during a build, or during a flush, which empties the index first. */
+    /* The count may lack a removed value during a build, or during a flush, which empties the index first. */
     assert(adds || *count > 0 || !bzd_index_is_built(index) || index->trees[field] == NULL);
     if (!adds && (*count == 0 || !bzd_index_is_built(index)))
         return;

@@ -37,8 +37,8 @@ struct bzd_document_page {
 /** A zeroed table is empty. */
 struct bzd_documents {
     struct bzd_text_node *root;
-    uint32_t end; /**< All numbers are below this one. */
-    uint32_t gap; /**< the first unused number that is not in the list; below `end` during compaction */
+    uint32_t end;        /**< All numbers are below this one. */
+    uint32_t gap;        /**< the next unused number that compaction fills, and otherwise `end` */
     uint32_t first_free; /**< the head of the list of unused numbers, plus 1; 0 if the list is empty */
     uint64_t length;     /**< the sum of all lengths */
 };

@@ -277,7 +277,8 @@ static bool detect_failures(struct bzs_leader *leader, int64_t now_ms) {
     return true;
 }
 
-/** All messages that arrived before `handled_ms` must have been handled. */
+/** Detects failed shards and gossips. Silence counts only up to `handled_ms`, because later messages may be
+ * unread. */
 static void send_gossip(struct bzs_leader *leader, int64_t handled_ms) {
     int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     if (leader->map.cluster_id == 0)
@@ -367,7 +368,7 @@ static void resend_all(struct bzs_leader *leader, const char *address) {
 /**
  * Waits for the response to the oldest request, and returns false if none arrives in time. A late response
  * usually means a slow link, which duplicates would slow down further. So only the last request is repeated,
- * at growing intervals. If an earlier request was lost, the response is BUSY.
+ * at intervals that grow by the transfer time. If an earlier request was lost, the response is BUSY.
  */
 static bool await_oldest(struct bzs_leader *leader, const char *address) {
     struct bzs_cluster *cluster = leader->cluster;

@@ -28,7 +28,8 @@ struct bzs_leader {
     bool is_permanent; /**< Another attempt would fail with the same error. */
     int64_t gossip_due_ms, warning_due_ms;
     int64_t last_contact_ms[BZS_SHARDS_MAX];
-    /** The last request sent. Its `kind` is replaced by that of its response, or of any failure response. */
+    /** The last request sent. When all requests have succeeded or one has failed, `kind` becomes the kind of
+     * that response. */
     struct bzs_cluster_message request;
     struct bzs_request_window window;
     bool must_resend; /**< The response to the last request was BUSY. */

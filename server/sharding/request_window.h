@@ -17,7 +17,7 @@ enum { BZS_WINDOW_REQUESTS_MAX = 32 };
 struct bzs_pending_request {
     struct bzs_cluster_message message;
     void *owned_body; /**< The window frees this pointer. It is NULL if the body is borrowed. */
-    int64_t sent_ms;  /**< When the request was sent. A repetition after a timeout does not count. */
+    int64_t sent_ms;  /**< When the request was first sent, or was repeated after a BUSY response. */
 };
 
 /** A zeroed window is empty, and has room for one request. */

@@ -226,7 +226,7 @@ const char *bzt_endpoint_help(void) {
            "  --insecure                 do not verify the server's certificate\n"
            "  -2, -3                     RESP version (default: 3 if the server supports it)\n"
            "  --connect-timeout SECONDS  how long to wait for a connection (default: 10)\n"
-           "  --read-timeout SECONDS     how long to wait for a reply (default: no limit)\n";
+           "  --read-timeout SECONDS     how long the server may be silent (default: no limit)\n";
 }
 
 const char *bzt_endpoint_help_database(void) {

@@ -60,7 +60,7 @@ bool bzx_pipeline_await(struct bzx_pipeline *pipeline, size_t left);
 
 /**
  * Appends a command whose reply the caller reads with bzx_pipeline_read(). All other replies must be awaited
- * before that read, and also before this call if the command writes.
+ * before that read. If the command writes, await them before this call, so that it does not follow a failure.
  */
 bool bzx_pipeline_append(struct bzx_pipeline *pipeline, const struct bzs_slice words[], size_t count);
 
