@@ -415,12 +415,15 @@ static void update_document(struct bzd_index *index, const uint8_t *before, cons
         clear_text(text, index->all->lock.store, false);
 }
 
-/** Does one step of compacting the document table (text/documents.h). */
-static void compact_documents(struct bzd_index *index) {
+/** Does one step of compacting the document table (text/documents.h), after a document of `removed_words` has
+ * been removed. A much longer document is not moved, because the removal would have to wait for that. */
+static void compact_documents(struct bzd_index *index, uint64_t removed_words) {
+    enum { FACTOR = 4, FREE_WORDS = 64 };
     struct bzd_text_index *text = &index->text;
     const uint64_t bytes = text->memory.bytes;
     const uint8_t *moved = bzd_documents_compact(&text->state.documents, &text->memory,
-                                                 bzd_pairs_count(index->trees[index->field_count]));
+                                                 bzd_pairs_count(index->trees[index->field_count]),
+                                                 FACTOR * removed_words + FREE_WORDS);
     if (moved != NULL) {
         update_document(index, moved, NULL, NULL);
         update_document(index, NULL, moved, moved);
@@ -462,9 +465,10 @@ void bzd_index_plan_update(struct bzd_index *index, struct bzd_pair_changes *cha
         address = NULL;
     update_fields(index, changes, before, after, address);
     if (index->text.state.fields != 0) {
+        const uint64_t words = index->text.state.documents.length;
         update_document(index, before, after, address);
         if (after == NULL)
-            compact_documents(index);
+            compact_documents(index, words - index->text.state.documents.length);
     } else if (index->key_list_field == rest) {
         replace_pair(index, changes, rest, (struct bzd_pair){0, before}, (struct bzd_pair){0, address});
     }

@@ -84,7 +84,7 @@ static bool drop_last_page(struct bzd_text_node *node, struct bzd_text_memory *m
 }
 
 const uint8_t *bzd_documents_compact(struct bzd_documents *documents, struct bzd_text_memory *memory,
-                                     uint64_t count) {
+                                     uint64_t count, uint64_t words_max) {
     enum { SPARSE_SHARE = 8 }; /* A move indexes a text again, so compaction waits until few are left. */
     if (documents->gap == documents->end && count < documents->end / SPARSE_SHARE) {
         documents->gap = documents->first_free = 0;
@@ -94,7 +94,7 @@ const uint8_t *bzd_documents_compact(struct bzd_documents *documents, struct bzd
         const uint32_t last = documents->end - 1;
         const uint8_t *entry = bzd_documents_entry(documents, last);
         if (entry != NULL)
-            return entry;
+            return bzd_documents_stats(documents, last).length <= words_max ? entry : NULL;
         if (last % BZD_DOCUMENT_PAGE_SIZE != 0)
             continue;
         /* A step frees at most one page. If memory runs out, the next step tries again. */

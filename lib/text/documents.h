@@ -79,10 +79,10 @@ bool bzd_documents_set(struct bzd_documents *documents, struct bzd_text_memory *
 
 /**
  * Does one step of compaction if the table needs it. `count` is the number of documents, and may be 0 only
- * if the table is zeroed. Returns NULL, or an entry that the caller must remove and add again to give it a
- * lower number.
+ * if the table is zeroed. Returns NULL, or an entry of at most `words_max` words that the caller must remove
+ * and add again to give it a lower number.
  */
 const uint8_t *bzd_documents_compact(struct bzd_documents *documents, struct bzd_text_memory *memory,
-                                     uint64_t count);
+                                     uint64_t count, uint64_t words_max);
 
 #endif

@@ -543,6 +543,24 @@ Test(text, the_document_table_shrinks) {
     }
 }
 
+/** The last document is long, so only the deletion of another long one may index it again. */
+Test(text, deleting_short_texts_does_not_move_a_long_one) {
+    static char long_text[4001];
+    char key[16];
+    for (size_t i = 0; i + 1 < sizeof long_text; i++)
+        long_text[i] = "owl "[i % 4];
+    for (unsigned i = 0; i < PEAK_KEYS; i++) {
+        (void)snprintf(key, sizeof key, "%u", i);
+        put(key, "body", "fox");
+    }
+    put("long", "body", long_text);
+
+    grow_and_shrink(1);
+
+    cr_assert_gt(describe().memory_bytes, 8 * PEAK_KEYS);
+    cr_assert_str_eq(found("owl"), "long");
+}
+
 static int churn_and_add_row(void *user, const blitzdb_row *row) {
     if (((struct rows *)user)->count == 0)
         grow_and_shrink(1);
