@@ -14,7 +14,7 @@
 /** Returns true for the address of a Unix socket. */
 bool bzs_address_is_path(const char *address);
 
-/** True if the peer is on this machine. */
+/** Returns true if the peer is on this machine. */
 bool bzs_address_is_local(const char *address);
 
 /**

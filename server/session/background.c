@@ -122,8 +122,8 @@ static bool lend(struct bzs_reply *reply, struct bzs_slice bytes, void (*when_se
 
 /**
  * Appends the reply of a background command without copying it. Only its first and last byte are copied,
- * because borrowed bytes must lie between bytes of the buffer. The command is destroyed when the last
- * borrowed piece has been sent.
+ * because borrowed bytes must lie between bytes of the buffer. The command is destroyed when its last
+ * borrowed bytes have been sent.
  */
 static bool lend_reply(struct bzs_background *background, struct bzs_reply *reply) {
     const struct bzs_reply *answer = &background->reply;

@@ -17,7 +17,7 @@
 #include "jobs/job_pool.h"
 #include "session/call.h"
 
-/** From this size on, a worker's thread avoids copying or freeing a buffer. */
+/** A worker's thread avoids copying or freeing a buffer of this size or larger. */
 #define BZS_BACKGROUND_LARGE_SIZE ((size_t)256 * 1024)
 
 /** Output that a background command sends before it is complete. */
@@ -32,15 +32,18 @@ bool bzs_session_is_glide(const struct bzs_session *session);
 
 /** One background command. */
 struct bzs_background {
-    /* Constant once another thread can see the command */
+    /* These fields are constant once another thread can see the command. */
     struct bzs_worker *worker;
     struct bzs_queued *queued;
     blitzdb *db;
     uint64_t session_id;
     int64_t since_ms;      /**< The time of its creation on the monotonic clock. */
     uint64_t ticket;       /**< The ticket of a long command; see sharding/router.h. */
-    uint64_t leader_epoch; /**< The role epoch in which a leader admitted it, or 0. */
-    /** The user whose rights apply, retained. The thread that serves a blocked command renews it. */
+    uint64_t leader_epoch; /**< The role epoch in which a leader admitted the command, or 0. */
+    /**
+     * A reference to the user whose permissions apply. The thread that serves a blocked command replaces the
+     * user with its current version.
+     */
     struct bzs_user *caller;
     void *user; /**< Data of the code that runs the command. */
     struct bzs_login_permit *login_permit;
@@ -54,20 +57,20 @@ struct bzs_background {
     _Atomic bool has_input_ended;
     _Atomic(struct bzs_background_part *) parts; /**< The parts that await the worker, newest first. */
 
-    /* Only for the worker's thread */
+    /* Only the worker's thread uses these fields. */
     bool wants_input; /**< The arguments point into the connection's input, which must be handed over. */
     char *input;      /**< The connection's input buffer, once it has been handed over to this command. */
     /** Tracking invalidations that must follow the reply, or else the client would cache a stale reply. */
     struct bzs_reply invalidations;
     bool invalidates_own_keys; /**< `invalidations` includes the keys on which the command is blocked. */
 
-    /* For a blocked command, guarded by the mutex of the blocked clients */
+    /* These fields are for a blocked command. The mutex of the blocked clients guards them. */
     struct bzs_blocked_client client;
     uint32_t type;              /**< The ::blitzdb_type that the command waits for. */
     bool is_disconnected;       /**< The command's client is known to have disconnected. */
     struct bzs_slice ready_key; /**< The key for which the command is being run. */
 
-    /* For the thread that runs the command, and afterwards for the worker */
+    /* The thread that runs the command uses these fields, and afterwards the worker does. */
     struct bzs_reply reply;
     uint64_t log_begin; /**< The end of the WAL before the command ran. */
     uint64_t hits, misses;
@@ -85,7 +88,8 @@ struct bzs_background {
 };
 
 /**
- * Copies a call, or leaves huge arguments where they are (see `wants_input`). Returns NULL if memory ran out.
+ * Creates a background command with a copy of the call's arguments. Very large arguments stay in the
+ * connection's input instead (see `wants_input`). Returns NULL if memory ran out.
  */
 struct bzs_background *bzs_background_create(const struct bzs_call *call);
 

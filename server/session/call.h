@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief One command being run in a session, as its handler sees it.
+ * @brief The arguments and the context that a command's handler receives.
  */
 #ifndef BLITZDB_SERVER_CALL_H
 #define BLITZDB_SERVER_CALL_H
@@ -13,28 +13,28 @@
 #include "session/session.h"
 #include "session/shared/worker.h"
 
-/** One command being run; borrowed for the call of its handler. */
+/** One invocation of a command. It is valid only while the handler runs. */
 struct bzs_call {
     struct bzs_server *server;
     struct bzs_session *session;
     const struct bzs_command *command;
     blitzdb *db;                  /**< the handle of the session's keyspace */
-    size_t argc;                  /**< arguments, the command's name included */
+    size_t argc;                  /**< the number of arguments, including the command's name */
     const struct bzs_slice *argv; /**< the arguments, borrowed from the input or a queue */
-    struct bzs_reply *reply;      /**< where the answer goes */
+    struct bzs_reply *reply;      /**< the buffer to which the handler writes its reply */
 };
 
-/** Unix time in milliseconds; read once per batch of commands. */
+/** Returns the Unix time in milliseconds. The clock is read once per batch of commands. */
 static inline int64_t bzs_call_now_ms(const struct bzs_call *call) {
     return call->session->worker->now_ms;
 }
 
-/** Counts a look-up for reading that found its key (`keyspace_hits` of INFO). */
+/** Counts a read that found its key (`keyspace_hits` of INFO). */
 static inline void bzs_call_hit(const struct bzs_call *call) {
     bzs_counter_add(&call->session->worker->counters.hits, 1);
 }
 
-/** Counts a look-up for reading that found no key (`keyspace_misses` of INFO). */
+/** Counts a read that did not find its key (`keyspace_misses` of INFO). */
 static inline void bzs_call_miss(const struct bzs_call *call) {
     bzs_counter_add(&call->session->worker->counters.misses, 1);
 }

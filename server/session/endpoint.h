@@ -20,8 +20,7 @@ static inline void bzs_session_endpoint(const struct bzs_session *session, const
                            endpoint_out);
 }
 
-/** Gets the endpoint of the leader in a view. Returns false, and leaves the endpoint alone, if there is none.
- */
+/** Gets the endpoint of a view's leader. Returns false, and writes nothing, if the view has no leader. */
 static inline bool bzs_session_leader_endpoint(const struct bzs_session *session,
                                                const struct bzs_group_view *view,
                                                struct bzs_endpoint *endpoint_out) {

@@ -28,7 +28,7 @@ static uint64_t killed_id(const struct bzs_call *call) {
     return is_by_id && bzs_parse_integer(call->argv[3], &id) && id > 0 ? (uint64_t)id : 0;
 }
 
-/** Returns true if the id is not that of a client which has connected to this member. */
+/** Returns true if the id is outside the range that this member has given to its own clients. */
 static bool is_foreign_id(const struct bzs_server *server, uint64_t id) {
     return id != 0 && (id <= server->forwarding.first_client_id || id > server->next_client_id);
 }
@@ -48,8 +48,8 @@ static size_t find_events_setting(const struct bzs_call *call) {
 }
 
 /**
- * Returns true for a command such as SCRIPT KILL while the script of a READONLY client is overdue here. A
- * younger script does not count, because the client probably means one on the leader.
+ * Returns true for a command such as SCRIPT KILL while a READONLY client's script on this member has exceeded
+ * `lua-time-limit`. Before that limit, the client probably means a script on the leader.
  */
 static bool is_about_local_script(const struct bzs_call *call) {
     return call->command->family == BZS_FAMILY_SCRIPTING && (call->command->flags & BZS_ALLOW_BUSY) != 0 &&
@@ -81,7 +81,9 @@ enum bzs_place bzs_forwarding_place_of(const struct bzs_call *call, bool uses_da
                                                                                 : BZS_PLACE_MEMBER;
 }
 
-/** Returns true for a subscription to `+switch-master`. A tunnel would close just before that message is due.
+/**
+ * Returns true for a subscription to `+switch-master`. Such a client is not forwarded, because its tunnel
+ * would close just before that message is published.
  */
 static bool awaits_failover(const struct bzs_call *call) {
     for (size_t i = 1; call->command->channels == BZS_CHANNEL_NAMES && i < call->argc; i++)
@@ -161,8 +163,8 @@ static bool set_others(struct bzs_call *call, size_t index) {
 }
 
 /*
- * The setting is hidden from the command's handler, which would send it to the other members. That message
- * could reach the leader after a later change that went through a tunnel, and undo that change.
+ * `notify-keyspace-events` is hidden from the command's handler, which would send it to the other members.
+ * That message could reach the leader after a later change that went through a tunnel, and undo that change.
  */
 bool bzs_forwarding_set_events(struct bzs_call *call) {
     const size_t index = find_events_setting(call);
@@ -183,7 +185,7 @@ bool bzs_forwarding_set_events(struct bzs_call *call) {
 bool bzs_forwarding_forbids(const struct bzs_call *call) {
     if (!bzs_command_is_login(call->command))
         return (call->command->flags & BZS_ADMIN) != 0 && killed_id(call) == 0;
-    /* Only the client's own member may check a password. HELLO has one only after the word AUTH. */
+    /* Only the client's own member may check a password. HELLO contains a password only after AUTH. */
     bool has_password = (call->command->traits & BZS_PRIVATE_AFTER_AUTH) == 0;
     for (size_t i = 2; i < call->argc; i++)
         has_password |= bzs_slice_is(call->argv[i], "auth");

@@ -16,7 +16,7 @@ struct bzs_group_view;
 /** The pause between two attempts to open a tunnel. */
 enum { BZS_FORWARDING_RETRY_MS = 25 };
 
-/** Where a command of a client that can be forwarded runs. The last two places need a tunnel. */
+/** Says where a command runs if its client can be forwarded. The last two places need a tunnel. */
 enum bzs_place {
     BZS_PLACE_MEMBER, /**< The command always runs on the member to which the client has connected. */
     /** The command runs on the leader if the client has a tunnel, but does not open one. */
@@ -61,7 +61,7 @@ bool bzs_forwarding_applies_to(const struct bzs_session *session);
 
 /**
  * Suspends the call until a tunnel to the leader in `view` is open. Returns false if that leader does not
- * take the client.
+ * accept the client.
  */
 bool bzs_forwarding_open(struct bzs_call *call, const struct bzs_group_view *view);
 
@@ -70,8 +70,8 @@ bool bzs_forwarding_pass(struct bzs_call *call, enum bzs_place place);
 
 /**
  * Runs a CONFIG SET that includes `notify-keyspace-events` for a client whose tunnel is paused. All settings
- * change here, and that one is also forwarded, so that the leader uses it before the client gets its reply.
- * Returns false, and does nothing, for any other call.
+ * change on this member. `notify-keyspace-events` is also forwarded, so that the leader applies it before the
+ * client gets its reply. Returns false, and does nothing, for any other call.
  */
 bool bzs_forwarding_set_events(struct bzs_call *call);
 

@@ -3,9 +3,9 @@
  * @brief On a Raft leader, finds the log position that must be committed before replies may be sent.
  *
  * A read that uses only the keys it declares depends only on the last changes of those keys. Every other
- * command depends on the whole log. The worker counts the commands that it admits, and a read takes itself
- * off that count after it has run. A command that this module does not know therefore waits for the whole
- * log.
+ * command depends on the whole log. The worker counts every command that it admits as depending on the whole
+ * log. A read of declared keys is subtracted from that count after it has run, so an unknown command safely
+ * waits for the whole log.
  */
 #ifndef BLITZDB_SERVER_READ_POSITION_H
 #define BLITZDB_SERVER_READ_POSITION_H

@@ -16,7 +16,7 @@ static inline bool bzs_rights_are_all(const struct bzs_session *session) {
     return __builtin_expect(atomic_load_explicit(&session->user->is_unrestricted, memory_order_relaxed), 1);
 }
 
-/** Closes the sessions of deleted users. The calling session is closed after it has its reply. */
+/** Closes the sessions of deleted users. The calling session is closed only after its reply has been sent. */
 void bzs_rights_disconnect_deleted_users(const struct bzs_call *call);
 
 /** Where a call comes from. */

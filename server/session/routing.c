@@ -20,15 +20,18 @@
 enum {
     LEADER_WAIT_TIMEOUTS = 3,
     /*
-     * A command that waits for room polls this often, because the commit queue can drain without a
-     * notification.
+     * A command that waits for the uncommitted data to shrink polls this often, because the commit queue can
+     * drain without a notification.
      */
     ROOM_POLL_MS = 100,
     MESSAGES_POLL_MS = 1, /* A command that waits for the delivery of messages polls for the same reason. */
     UNCOMMITTED_BYTES_MAX = 16 << 20, /* Each thread may exceed this limit by one command. */
 };
 
-/** What a command requires of the member. Each value includes those before it. */
+/**
+ * What a command requires of the member. Each value includes those before it. ROOM means that the uncommitted
+ * data must also be below UNCOMMITTED_BYTES_MAX.
+ */
 enum need { NOTHING, FRESH_DATA, LEADER, ROOM };
 
 /**
@@ -59,8 +62,9 @@ static const struct bzs_multi *queue_of(const struct bzs_call *call) {
 }
 
 /**
- * Returns true if this member is a follower, the client has sent READONLY, and the call has no write command,
- * so that only a script could make it write. A transaction that cannot be rolled back is left to the leader.
+ * Returns true if a script may be tried on this follower although it might write. The client must have sent
+ * READONLY, and the call must contain no write command. A transaction that cannot be rolled back is left to
+ * the leader.
  */
 static bool tries_scripts_here(const struct bzs_call *call, const struct bzs_multi *queue) {
     return call->session->accepts_lag && !call->session->worker->role_epoch.leads &&
@@ -169,9 +173,9 @@ static void refuse(struct bzs_call *call, const char *error) {
 }
 
 /**
- * Closes a client that may have come through Sentinel while this member led, and returns true then. Such
- * a client does not understand a routing error, but asks Sentinel again when it reconnects. Redis Sentinel
- * closes the clients of a former master for the same reason.
+ * Closes a client that Sentinel may have sent here while this member was the leader, and returns true then.
+ * Such a client does not understand a routing error, but asks Sentinel again when it reconnects. Redis
+ * Sentinel closes the clients of a former master for the same reason.
  */
 static bool closes_sentinel_client(const struct bzs_call *call) {
     struct bzs_session *session = call->session;
@@ -321,8 +325,9 @@ static struct bzs_router_call router_call_of(const struct bzs_call *call, char *
 }
 
 /**
- * Returns true if the worker has dealt with every slot that the group has lost (net/role_epoch.h). A follower
- * has to read the database to find out, so it checks only once in each batch.
+ * Returns true if the worker has checked its sessions against every slot that the group has lost
+ * (net/role_epoch.h). A follower has to read the database to find out, so it does that only once in each
+ * batch.
  */
 static bool knows_losses(struct bzs_worker *worker) {
     if ((!worker->role_epoch.leads && worker->role_epoch.saw_data) ||
@@ -484,7 +489,8 @@ static bool changes_subscriptions(const struct bzs_call *call) {
 
 /**
  * Postpones a change of subscriptions while messages that the client may have caused await their commit, and
- * returns true then. The receivers of a message are chosen only when it is delivered.
+ * returns true then. The receivers of a message are chosen only when it is delivered, so the change would
+ * affect those earlier messages.
  */
 static bool awaits_own_messages(struct bzs_call *call) {
     struct bzs_session *session = call->session;

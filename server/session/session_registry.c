@@ -8,7 +8,7 @@
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
 
-/** The workers take new clients in turn, so the low bits of their ids alone would collide. */
+/** Mixes the bits of an id. Clients go to the workers round-robin, so one worker's ids share low bits. */
 static uint64_t hash_of_id(uint64_t id) {
     return id * UINT64_C(0x9E3779B97F4A7C15) >> 32;
 }

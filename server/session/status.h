@@ -7,7 +7,7 @@
 
 #include "session/call.h"
 
-/** Writes the reply for a failed status: "ERR ..." or the Redis text where Redis has one (OOM, MISCONF). */
+/** Writes the error reply for a status. It uses Redis's text where one exists, such as OOM or MISCONF. */
 void bzs_reply_status(struct bzs_call *call, blitzdb_status status);
 
 #endif

@@ -52,8 +52,8 @@ enum bzs_session_blocked bzs_session_wake(struct bzs_session *session) {
 }
 
 /**
- * Takes the background command of a waiting session out of the queues of its keys. Returns false if it is in
- * none, which means that another thread has run it or is going to.
+ * Removes the background command of a waiting session from the queues of its keys. Returns false if the
+ * command is in no queue, which means that another thread has run it or is going to.
  */
 static bool withdraw(struct bzs_session *session) {
     return bzs_blocked_clients_withdraw(&session->worker->server->blocked_clients,

@@ -8,7 +8,7 @@
  *
  * The code that suspends a session defines a ::bzs_suspend_reason, which says when the wait is over and what
  * happens then. The event loop wakes and schedules sessions in net/suspended.h, and session/dispatch/run.h
- * resumes them. bzs_session_cancel_suspension() leaves either state without a reply.
+ * resumes them. bzs_session_cancel_suspension() ends a waiting or woken suspension without a reply.
  *
  * Threads: these functions are for the thread of the session's worker, unless they say otherwise.
  */

@@ -67,12 +67,12 @@ struct bzs_suspension {
     const struct bzs_suspend_reason *reason; /**< It is NULL while the session is running. */
     int64_t until_ms; /**< The deadline on the clock of the worker's `tick_ms`, or INT64_MAX for none. */
     uint64_t value;   /**< A number for the reason's `is_over`, such as a WAL position. */
-    /** The replicas that WAIT or WAITAOF asks for. If it is not 0, the wait is open-ended. */
+    /** The number of replicas that WAIT or WAITAOF asks for. If it is not 0, the wait is open-ended. */
     uint8_t replicas;
     bool needs_sync; /**< The event loop has to request a sync of the WAL. */
 
     bool is_waiting;
-    /** The postponed command takes a job, so it is canceled if its client disconnects. */
+    /** The postponed command is a blocking write (drain.h), so it is canceled if its client disconnects. */
     bool consumes;
     uint8_t login_stage;       /**< The ::bzs_login_stage while a login is being resumed, otherwise 0. */
     struct bzs_queued *queued; /**< A copy of the command if it is going to run again, otherwise NULL. */

@@ -13,7 +13,7 @@ static bool have_users_arrived(const struct bzs_suspension *wait, const struct b
     return bzs_group_users_have_reached(state->worker->server->group_users, (int64_t)wait->value);
 }
 
-/* As during a hash, no more input is read while a login waits. */
+/* `awaits_hash` is set so that no more input is read while the login waits. */
 static const struct bzs_suspend_reason for_login = {
     .resumption = BZS_RESUME_LOGIN, .awaits_hash = true, .is_over = have_users_arrived};
 static const struct bzs_suspend_reason for_command = {

@@ -20,9 +20,9 @@ bool bzs_users_wait_for_login(const struct bzs_call *call);
 void bzs_users_wait_note_forwarded(const struct bzs_call *call);
 
 /**
- * Suspends a command of ::BZS_SHOWS_USERS in the same way, and returns true then. A command that saves the
- * users always waits. The others wait only after this member has forwarded a change, so that a tool that
- * reads many users is not slowed down.
+ * Suspends a command with ::BZS_SHOWS_USERS as bzs_users_wait_for_login() does, and returns true then. A
+ * command that saves the users always waits. The others wait only after this member has forwarded a change,
+ * so that a tool that reads many users is not slowed down.
  */
 bool bzs_users_wait_for_reader(const struct bzs_call *call);
 
@@ -36,7 +36,7 @@ bool bzs_users_wait_is_changing(const struct bzs_call *call, struct bzs_slice na
  */
 bool bzs_users_wait_for_rights(const struct bzs_call *call, bool opens_tunnel);
 
-/** Returns true if this is the reason for which a command other than a login waits for the users. */
+/** Returns true if `reason` is the one with which this module suspends commands other than logins. */
 bool bzs_users_wait_is_reason(const struct bzs_suspend_reason *reason);
 
 #endif

@@ -17,7 +17,7 @@
 
 enum { WRITE_BYTES = 64 }; /* the memory charged for a write, in addition to its arguments */
 
-/* ---- A script ---- */
+/* ---- Running a script ---- */
 
 static struct bzs_slice last_error_of(const struct bzs_execution_script *script) {
     return (struct bzs_slice){script->last_error, script->last_error_size};
@@ -25,7 +25,8 @@ static struct bzs_slice last_error_of(const struct bzs_execution_script *script)
 
 /**
  * Counts the command errors that a script has caught, as Redis does. An error that the script passes on is
- * counted only once, as its reply. The `replied` errors inside an array are assumed to come from commands.
+ * counted only once, as the script's reply. `replied` is the number of errors in that reply. Those inside an
+ * array are assumed to have been passed on from commands.
  */
 static void count_caught_errors(const struct bzs_execution_script *script, const struct bzs_call *call,
                                 uint64_t output, uint64_t replied) {
@@ -83,8 +84,9 @@ static void register_script(const struct bzs_execution *execution, struct bzs_of
 }
 
 /**
- * Leaves only the first declared keys in the scope, which are enough to lock nearly all shards in order. The
- * commands add the others when they use them, so that the first pause stays short.
+ * Removes all but the first declared keys from the scope, so that the first pause stays short. The keys that
+ * remain are enough to lock nearly all shards in order. The script's commands add the other keys when they
+ * use them.
  */
 static void postpone_last_keys(struct bzs_execution_script *script, struct bzs_scope *scope) {
     enum { FIRST_KEYS_MAX = 1024, TRACKING_BYTES_MAX = 320 };
@@ -132,7 +134,7 @@ void bzs_execution_log(struct bzs_execution *execution, int level, struct bzs_sl
                   &(struct bzs_action){say, {level}, &text, 1, .after_unlock = true, .is_diagnostic = true});
 }
 
-/* ---- A command of a script, or of the EXEC around it ---- */
+/* ---- Running a command of a script, or of the EXEC that contains it ---- */
 
 static void serve(struct bzs_server *server, const struct bzs_action *action) {
     static const struct bzs_command one_write = {.flags = BZS_WRITE, .keys = {{BZS_RW, .first = 1}}};
@@ -143,8 +145,9 @@ static void serve(struct bzs_server *server, const struct bzs_action *action) {
 }
 
 /**
- * Returns true if the run may note more keys. A worker's time limit bounds their number. An offloaded run has
- * no such limit, so the size of its deferred actions is bounded instead.
+ * Returns true if the run may record more written keys for blocked clients. On a worker, the time limit
+ * bounds their number. An offloaded run has no time limit, so the size of its deferred actions is bounded
+ * instead.
  */
 static bool may_note_keys(const struct bzs_execution *execution) {
     enum { NOTED_BYTES_MAX = 64 * 1024 };
@@ -153,8 +156,8 @@ static bool may_note_keys(const struct bzs_execution *execution) {
 }
 
 /**
- * Notes the written keys if a client is blocked. If any key is not noted, all blocked clients are checked
- * after the commit.
+ * Records a write. If any client is blocked, the written keys are recorded too, so that their clients are
+ * served after the commit. If a key is not recorded, all blocked clients are checked instead.
  */
 static void note_write(struct bzs_execution *execution, const struct bzs_command *command,
                        const struct bzs_scope *scope) {
@@ -283,8 +286,8 @@ static const char *find_call_error(const struct bzs_call *call) {
 }
 
 /**
- * Enforces `script-memory-limit` on the memory that is kept until the run ends. Returns NULL within the
- * limit. Beyond it, this rolls the run back if possible and returns the error.
+ * Enforces `script-memory-limit` on the memory that is kept until the run ends. Returns NULL if the run is
+ * within the limit. Otherwise it rolls the run back, if possible, and returns the error text.
  */
 static const char *charge(struct bzs_execution *execution, const struct bzs_call *call) {
     struct bzs_execution_run *run = &execution->run;

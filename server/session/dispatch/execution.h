@@ -28,8 +28,8 @@
 struct bzs_execution *bzs_execution_begin(struct bzs_call *call, unsigned flags);
 
 /**
- * Moves a script that has just begun to the job pool, if it may go there. If this returns true, the handler
- * must return at once.
+ * Moves a script that has just begun to the job pool, unless it is part of an EXEC or cannot be offloaded. If
+ * this returns true, the handler must return at once.
  */
 static inline bool bzs_execution_offload_at_once(struct bzs_execution *execution) {
     return execution->may_offload && execution->queue == NULL &&

@@ -12,7 +12,7 @@ void bzs_execution_dispatch(struct bzs_call *call);
 
 /**
  * Starts a large write in the job pool at once, and suspends the session. The write is a script, an EXEC, or
- * any command that a script could call. Returns false if it has to run here.
+ * any command that a script could call. Returns false if the write must run on the calling thread instead.
  */
 bool bzs_execution_offload(struct bzs_call *call);
 

@@ -101,9 +101,9 @@ static void reply_refusal(const struct bzs_execution *execution, struct bzs_call
 }
 
 /**
- * Returns how long a retry may keep its locks. On a follower the locks hold up replication, and the member
- * would turn all its readers away if it fell behind by `group-max-lag`. It may not catch up between two
- * retries, so their times add up.
+ * Returns how long a retry may keep its locks. On a follower the locks delay replication, and a member that
+ * lags by `group-max-lag` refuses all reads. The follower may not catch up between two retries, so their
+ * delays add up.
  */
 static int64_t locked_limit_ms(const struct bzs_config *config, bool is_follower) {
     enum { LOCKED_LIMIT_MIN_MS = 6000 };
@@ -116,10 +116,10 @@ static int64_t locked_limit_ms(const struct bzs_config *config, bool is_follower
 /**
  * Prepares the retry after a conflict, or turns the conflict into a refusal.
  *
- * A claim keeps other writers away, but expiry and eviction can still end every run that pauses. So after a
- * few conflicts, the next run keeps its locks for twice as long as this one has lasted. That time is limited,
- * so that SCRIPT KILL gets through. An execution that needs more time would otherwise be retried forever, so
- * it is refused, or a follower redirects it to the leader.
+ * A claim keeps other writers away, but expiry and eviction can still cause a conflict in every run that
+ * pauses. So after a few conflicts, the next run keeps its locks for twice as long as this run has lasted.
+ * That time is limited, so that SCRIPT KILL can take effect. An execution that needs more time would be
+ * retried forever, so it is refused, or a follower redirects it to the leader.
  */
 static void handle_conflict(struct bzs_execution *execution) {
     enum { OVERLONG_RUNS_MAX = 2 };

@@ -8,15 +8,16 @@ enum {
     SHORT_NS = 2000000,    /* how long a run may take before it first yields */
     UNMETERED_NS = 250000, /* After this part of SHORT_NS, only processor time counts. */
     SLICE_NS = 100000,     /* the time between later yields */
-    PAUSE_SHARE = 4,       /* A slice lasts at least this many times as long as the last pause took. */
-    POLL_NS = 5000000,     /* how often a waiting script checks for kills and CLIENT PAUSE */
-    STOP_GRACE_MS = 500,   /* At shutdown, a script may continue until it is this old. */
+    /* A slice (the time between yields) is at least this multiple of the last pause's cost. */
+    PAUSE_SHARE = 4,
+    POLL_NS = 5000000,   /* how often a waiting script checks for kills and CLIENT PAUSE */
+    STOP_GRACE_MS = 500, /* At shutdown, a script may continue until it is this old. */
 };
 
 static const char killed[] = "ERR Script killed by user with SCRIPT KILL...";
 
 bool bzs_execution_roll_back(struct bzs_execution *execution, enum bzs_run_outcome outcome) {
-    /* Evictions at either end of a section are not rolled back, so their events must not be deferred. */
+    /* Evictions at the start or end of a section are never rolled back, so their events are not deferred. */
     bzs_deferred_capture(NULL);
     bool is_rolled_back =
         execution->run.section == NULL || blitzdb_section_rollback(execution->run.section) == BLITZDB_OK;
@@ -130,8 +131,9 @@ static void abort_if_overdue(struct bzs_execution *execution) {
 }
 
 /**
- * A slice after an expensive pause is measured in processor time. On a busy machine, undoing the pause could
- * otherwise take the whole slice, and the run would exchange all its keys for every command.
+ * Starts the time slice until the next yield. After an expensive pause, the slice is measured in processor
+ * time. On a busy machine, resuming could otherwise take the whole slice, and the run would pause and resume
+ * with all its keys for every command.
  */
 static void begin_slice(struct bzs_execution *execution) {
     struct bzs_execution_run *run = &execution->run;
@@ -153,8 +155,8 @@ static bool pause_timed(struct bzs_execution *execution) {
 }
 
 /**
- * Returns true if a retry still keeps its locks, to avoid another conflict. It gives way on a member that has
- * been elected, because the whole group waits until that member has applied its log.
+ * Returns true if a retry should still keep its locks, to avoid another conflict. A newly elected leader ends
+ * that period early, because the whole group waits until the leader has applied its log.
  */
 static bool keeps_locks(const struct bzs_execution *execution) {
     const struct bzs_raft_status *raft_status = execution->call->server->raft_status;
@@ -271,8 +273,8 @@ static void wait_for_unpause(struct bzs_execution *execution) {
 }
 
 /**
- * On a Raft leader, replicates the changes of a large run in pieces before its commit. That pause can cause a
- * conflict, so a run that has had many conflicts commits in one piece.
+ * On a Raft leader, replicates the changes of a large run in pieces before its commit. This pauses the run,
+ * which can cause a conflict. A run that has had many conflicts therefore commits all its changes at once.
  */
 static void log_ahead(struct bzs_execution *execution) {
     struct bzs_execution_run *run = &execution->run;
@@ -287,8 +289,9 @@ static void log_ahead(struct bzs_execution *execution) {
 }
 
 /**
- * A paused run that has only read would count as having happened before its pause. Its messages are published
- * now, however, so it has to take its locks again. Adding any key does that, and detects a conflict.
+ * Takes the locks again for a paused run that has messages to publish. A paused run that has only read would
+ * otherwise be ordered before its pause, although its messages are published now. Adding any key takes the
+ * locks and detects a conflict.
  */
 static void resume_for_messages(struct bzs_execution *execution) {
     struct bzs_execution_run *run = &execution->run;

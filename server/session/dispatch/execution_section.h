@@ -2,7 +2,7 @@
  * @file
  * @brief The state of a script execution (execution.h), and the optimistic transaction of its current run.
  *
- * A *section* is the library's transaction (blitzdb/section.h).
+ * A *run* is one attempt to execute the script. A *section* is the library's transaction (blitzdb/section.h).
  */
 #ifndef BLITZDB_SERVER_EXECUTION_SECTION_H
 #define BLITZDB_SERVER_EXECUTION_SECTION_H
@@ -66,7 +66,7 @@ struct bzs_execution {
 
     struct bzs_execution_run {
         blitzdb_section *section;
-        struct bzs_deferred_queue actions; /**< These wait for the commit of the section. */
+        struct bzs_deferred_queue actions; /**< These actions wait for the commit of the section. */
         enum bzs_run_outcome outcome;
         const char *error;
         blitzdb_status status;
@@ -77,7 +77,7 @@ struct bzs_execution {
         int64_t pausing_ns;   /**< the processor time that the last pause took */
         size_t written_bytes; /**< an estimate of the memory that the writes take */
         bool is_paused, is_long, wrote;
-        bool wrote_unnoted;   /**< Some written keys were not noted for blocked clients. */
+        bool wrote_unnoted;   /**< Some written keys were not recorded for serving blocked clients. */
         bool wrote_untracked; /**< The script wrote while no client used tracking. */
     } run;
 
@@ -88,7 +88,7 @@ struct bzs_execution {
         bool runs, wrote;
         bool is_aborted;      /**< The script must end, but cannot be rolled back. */
         uint64_t error_count; /**< The number of the script's commands that failed or were rejected. */
-        size_t exempt_bytes;  /**< The memory for tracking declared keys, which no limit counts. */
+        size_t exempt_bytes;  /**< The memory for tracking declared keys. The memory limit excludes it. */
         size_t last_error_size;
         /** The beginning of the last command error, which is not counted in `errorstats` yet. */
         char last_error[48];
@@ -110,7 +110,7 @@ enum bzs_script_action bzs_execution_tick(struct bzs_execution *execution);
  */
 enum bzs_script_action bzs_execution_yield(struct bzs_execution *execution);
 
-/** Yields after `due_ns`, unless the run has not yet had the processor for long enough. */
+/** Yields if the run has used up its processor time. The caller has checked that `due_ns` has passed. */
 enum bzs_script_action bzs_execution_yield_if_long(struct bzs_execution *execution);
 
 /** Works like bzs_execution_tick(), but uses the last reading of the clock. */

@@ -65,7 +65,9 @@ static void count_failure(struct bzs_call *call) {
                 session->address);
 }
 
-/** Refuses a login, unless it can wait for newer users. It is counted first, because a guesser need not wait.
+/**
+ * Refuses a login, unless it can wait for a newer version of the users. The failure is counted before that
+ * wait, because a client that guesses passwords could disconnect during it.
  */
 static void fail(struct bzs_call *call, struct bzs_slice name) {
     if (!call->session->repeats_login)

@@ -50,7 +50,7 @@ static bool has_effects(const struct bzs_call *call) {
 static bool is_read_only(const struct bzs_call *call) {
     const struct bzs_multi *multi = call->session->multi;
     if ((call->command->traits & BZS_RUNS_QUEUE) != 0 && call->session->has_tunnel)
-        return false; /* Only the leader knows the commands. */
+        return false; /* Only the leader knows the queued commands. */
     if ((call->command->traits & BZS_RUNS_QUEUE) == 0 || multi == NULL)
         return !has_effects(call);
     struct bzs_call queued = *call;
@@ -202,7 +202,7 @@ static void remember_deferred(struct bzs_server *server, const struct bzs_action
     remember_now(server, (struct bzs_peer *)(intptr_t)action->numbers[0], action->parts[0]);
 }
 
-/** The action does not hold the peer, because the script's session outlives the script's queue. */
+/** The action needs no reference to the peer, because the script's session outlives the script's queue. */
 static void remember_at_commit(struct bzs_server *server, struct bzs_peer *peer, struct bzs_slice key) {
     bzs_defer(server, &(struct bzs_action){remember_deferred, {(intptr_t)peer}, &key, .part_count = 1});
 }

@@ -31,12 +31,14 @@ bool bzs_modes_pause_forwarded(struct bzs_call *call);
 
 /**
  * Records the keys that a tracking client reads. It is called before the command and again after it, because
- * a write in between removes the record.
+ * a write in between makes the server forget them.
  */
 void bzs_modes_track(const struct bzs_call *call);
 
-/** Records the keys once more when the running script commits, because the deferred invalidations of its
- * earlier writes remove the record. */
+/**
+ * Records the keys once more when the running script commits, because the deferred invalidations of its
+ * earlier writes make the server forget them.
+ */
 void bzs_modes_track_at_commit(const struct bzs_call *call);
 
 /** Runs a handler, shows the command to monitors, and records the keys that a tracking client reads. */

@@ -23,7 +23,7 @@ static void run_handler(struct bzs_call *call) {
     bzs_scope_deinit(&scope);
 }
 
-/** CLIENT PAUSE waits for the last offloaded write. */
+/** Counts the end of an offloaded write. After the last one it wakes the workers, for CLIENT PAUSE. */
 static void end_write(struct bzs_server *server) {
     if (--server->offloaded_writes == 0 && server->hub.pause_until_ms != 0)
         for (unsigned i = 0; i < server->worker_count; i++)
@@ -58,8 +58,8 @@ bool bzs_offload(struct bzs_call *call) {
     enum { ORPHANS_MAX = 16 };
     struct bzs_server *server = call->server;
     const bool writes = (call->command->flags & BZS_WRITE) != 0;
-    /* A write outlives its client. Once such writes pile up, new ones run inline and slow their senders down.
-     */
+    /* An offloaded write still runs after its client has disconnected. Once such writes pile up, new ones run
+     * on the worker, which slows their senders down. */
     if (writes && server->offloaded_writes >= server->client_count + ORPHANS_MAX)
         return false;
     struct bzs_background *background = bzs_background_create(call);

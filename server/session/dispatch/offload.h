@@ -9,12 +9,12 @@
 #include "session/call.h"
 #include "session/dispatch/execution_offload.h"
 
-/** Offloads the command if it is long, and suspends the session. Returns false if it has to run here. */
+/** Offloads the command if it is long, and suspends the session. Returns false if the caller must run it. */
 bool bzs_offload_if_long(struct bzs_call *call);
 
 /**
  * Offloads a command whose handler has found out that it is long. The handler must leave no reply, and
- * bzs_call_may_suspend() must be true. Returns false if the command has to run here.
+ * bzs_call_may_suspend() must be true. Returns false if the caller must run the command.
  */
 bool bzs_offload(struct bzs_call *call);
 

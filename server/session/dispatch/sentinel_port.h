@@ -3,9 +3,9 @@
  * @brief Decides which commands a client of `sentinel-port` may run.
  *
  * The port serves only commands with the trait ::BZS_ON_SENTINEL_PORT, none of which reaches data. Its
- * subscribers are in separate tables (pubsub/hub.h), so PUBLISH does not reach them. What the port tells is
- * therefore open to every user regardless of ACL rules, and with `sentinel-auth no` to everybody. An
- * administrative command always needs a login and the permission.
+ * subscribers are in separate tables (pubsub/hub.h), so PUBLISH does not reach them. Every user may therefore
+ * read its replies regardless of ACL rules, and with `sentinel-auth no` no login is needed. An administrative
+ * command always needs a login and the permission.
  */
 #ifndef BLITZDB_SERVER_SENTINEL_PORT_H
 #define BLITZDB_SERVER_SENTINEL_PORT_H

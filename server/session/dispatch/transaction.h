@@ -11,7 +11,7 @@
 /** Returns the session's transaction, which is created if necessary, or NULL if memory runs out. */
 struct bzs_multi *bzs_transaction_of(struct bzs_session *session);
 
-/** Notes that a command was refused before it could be queued. */
+/** Marks the open transaction, if any, so that EXEC fails. It is called when a command is refused. */
 void bzs_transaction_spoil(struct bzs_session *session);
 
 /** Queues or refuses a checked command after MULTI. Returns false if the command has to run at once. */

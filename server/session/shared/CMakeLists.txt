@@ -1,4 +1,4 @@
-# What all sessions share: the server, the workers that run commands, their numbers.
+# The state that all sessions share: the server, the workers that run commands, and their statistics.
 target_sources(
     blitzdb_server_core
     PRIVATE offloaded_scripts.c

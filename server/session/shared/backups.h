@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief What the running backups (backup/backup.h) share with the server: statistics, and a place to wait.
+ * @brief The state that running backups (backup/backup.h) share with the server: statistics and a condition
+ *        variable.
  */
 #ifndef BLITZDB_SERVER_BACKUPS_H
 #define BLITZDB_SERVER_BACKUPS_H
@@ -11,7 +12,7 @@
 
 struct bzs_backups {
     _Atomic unsigned running;
-    _Atomic uint64_t memory_bytes; /**< What the running backups hold: their read views and their output. */
+    _Atomic uint64_t memory_bytes; /**< The memory of the running backups' read views and output. */
     _Atomic uint64_t completed, failed;
     _Atomic unsigned awaiting_raft; /**< The backups that must be woken when the Raft status changes. */
     pthread_mutex_t mutex;          /**< No other lock is taken while it is held. */

@@ -128,8 +128,8 @@ uint64_t bzs_deferred_set_epoch(uint64_t role_epoch) {
 void bzs_deferred_assign_position(struct bzs_server *server) {
     if (unpositioned == NULL)
         return;
-    /* The position is read first. It belongs to an entry's epoch only if that epoch still lasts afterwards.
-     */
+    /* The position is read before the epoch. It is valid for an entry only if the entry's epoch has not
+     * ended. */
     uint64_t position = blitzdb_log_position(server->db);
     uint64_t role_epoch = server->raft_status->role_epoch;
     pthread_mutex_lock(&server->commit_queue_mutex);

@@ -17,7 +17,7 @@
 
 struct bzs_server;
 
-/** Something that has happened to a key. */
+/** An event that has happened to a key. */
 struct bzs_event {
     unsigned keyspace;
     int64_t kind; /**< ::bzs_events */

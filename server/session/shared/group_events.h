@@ -20,7 +20,10 @@ void bzs_group_events_init(struct bzs_server *server);
 /** Sends this member's setting to the other members, if `group-forward` is on. */
 void bzs_group_events_send(struct bzs_server *server);
 
-/** Parses a value of the setting. Returns false if it is invalid, or longer than any member sends it. */
+/**
+ * Parses a value of the setting. Returns false if the value is invalid, or longer than any that a member
+ * sends.
+ */
 bool bzs_group_events_parse(struct bzs_slice value, int64_t *events_out);
 
 /** Changes this member's setting at once, without telling the other members. */

@@ -49,7 +49,10 @@ static void explain_source(struct bzs_group_users *users) {
     bzs_users_deinit(&users->configured);
 }
 
-/** Warns once if the group's users require a login, which a server refuses at its start without a secret. */
+/**
+ * Warns once if the group's users require a login but `group-secret` is not set. At startup, a server refuses
+ * that combination.
+ */
 static void ask_for_secret(struct bzs_group_users *users) {
     const struct bzs_server *server = users->server;
     if (users->has_asked_for_secret || server->access.is_open || server->config->group.secret != NULL)
@@ -79,7 +82,7 @@ static bool put_in_force(struct bzs_group_users *users, const struct bzs_user_up
     return is_done;
 }
 
-/** Notes that the users are current, and lets the commands run that have waited for that. */
+/** Records that the users are current, and wakes the commands that wait for current users. */
 static void mark_current(struct bzs_group_users *users, const struct bzs_user_update *update,
                          int64_t fresh_until_ms) {
     struct bzs_server *server = users->server;
@@ -105,7 +108,8 @@ bool bzs_group_users_have_reached(struct bzs_group_users *users, int64_t time_ms
 /** Puts all committed changes in force. `update` describes the log afterwards, and has no text. */
 static blitzdb_status follow(struct bzs_group_users *users, struct bzs_user_update *update) {
     struct bzs_server *server = users->server;
-    int64_t fresh_until_ms = server->raft_status->fresh_until_ms; /* The log that is read next is no older. */
+    /* It is read before the log, so the log is at least this fresh. */
+    int64_t fresh_until_ms = server->raft_status->fresh_until_ms;
     blitzdb_status status = bzs_user_log_read(users->scripts.db, server->raft_status, users->serial, update);
     bool applies = update->text != NULL && !users->resets;
     if (status == BLITZDB_OK)
@@ -209,7 +213,7 @@ static void run(struct bzs_job *job) {
                 blitzdb_status_text(status));
     users->has_warned = has_failed;
     bzs_group_users_end(users);
-    /* A write would make a script that has claimed all keys start again. */
+    /* Offers are not stored during a claim, because the write would restart a script that claims all keys. */
     if ((server->hub.watching & BZS_WATCHING_CLAIMS) == 0 &&
         bzs_script_store_take_offers(&users->scripts, status == BLITZDB_OK))
         bzs_group_propose(server->group, 0);

@@ -4,8 +4,9 @@
  * `group-replicate-users-and-scripts` is on.
  *
  * The users in force (acl/access.h) only ever change to a committed state of the user log (acl/user_log.h),
- * so they never go back while the data is reloaded. A job reads the log after each change of the Raft status
- * and once per heartbeat. Commands do not read the log. They only check bzs_group_users_are_current().
+ * so they do not revert to an older state while the data is reloaded. A job reads the log after each change
+ * of the Raft status and once per heartbeat. Commands do not read the log. They only check
+ * bzs_group_users_are_current().
  *
  * The leader makes one change at a time, in a pool thread:
  *
@@ -33,7 +34,7 @@ struct bzs_group_users {
     struct bzs_script_store scripts;
     /** The last role epoch in which the member has caught up with the log, or 0. */
     _Atomic uint64_t role_epoch;
-    /** The time of ::BZS_LEASE_CLOCK from which the users in force may be older than `group-max-lag`. */
+    /** After this time of ::BZS_LEASE_CLOCK, the users in force may lag by more than `group-max-lag`. */
     _Atomic int64_t current_until_ms;
     _Atomic bool has_waiting_logins; /**< The workers must be woken when `current_until_ms` advances. */
     /** Until this time of the workers' `tick_ms`, a change that this member has forwarded may be missing. */
@@ -50,7 +51,7 @@ struct bzs_group_users {
     bool resets;     /**< The member has yet to replace the group's users by its own. */
     bool has_warned, has_asked_for_secret;
     struct bzs_saved_users saved;
-    struct bzs_users configured; /**< The users of the configuration, until they have been compared. */
+    struct bzs_users configured; /**< The configured users, kept until they are compared with the group's. */
 };
 
 /**

@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief Answers the library's events about large changes (blitzdb/large_change.h).
+ * @brief Handles the library's events about large changes (blitzdb/large_change.h).
  *
- * Only a command in the job pool may wait. Between the pieces of its change, it asks the Raft group to commit
- * them. If another client changes one of its keys while it computes, it claims its keys as a script does
- * (offloaded_scripts.h), so that the writers of those keys wait without blocking their workers.
+ * Only a command in the job pool may wait. Its change is logged in pieces, and between two pieces it asks the
+ * Raft group to commit those so far. If another client changes one of its keys while it computes, it claims
+ * its keys as a script does (offloaded_scripts.h), so that the writers of those keys wait without blocking
+ * their workers.
  */
 #ifndef BLITZDB_SERVER_LARGE_CHANGE_H
 #define BLITZDB_SERVER_LARGE_CHANGE_H
@@ -20,7 +21,7 @@ struct bzs_large_change {
     struct bzs_offloaded_script claim;
 };
 
-/** Records that the calling thread runs this command, so that the library's events can be answered for it. */
+/** Records that the calling thread runs this command, so that the library's events are handled for it. */
 void bzs_large_change_begin(struct bzs_large_change *change);
 /** Undoes bzs_large_change_begin(), and releases the command's claim if it has made one. */
 void bzs_large_change_end(struct bzs_large_change *change);

@@ -47,7 +47,7 @@ static uint64_t hash_of(const struct bzs_server *server, const blitzdb_key *key)
     return bzs_hash(&server->hash_key, key->data, key->size) + key->keyspace;
 }
 
-/** Adds the hash of a key to those that a script uses. NULL stands for all keys. */
+/** Adds the hash of a key to those that a script uses. NULL means all keys. */
 static void add(struct bzs_server *server, struct bzs_offloaded_script *script, const uint64_t *hash) {
     const bool is_shared = script->claim != BZS_CLAIM_NOTHING;
     if (is_shared)

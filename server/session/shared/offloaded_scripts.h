@@ -26,7 +26,7 @@ enum bzs_claim {
     BZS_CLAIM_SERVER, /**< all clients, because the script holds all locks and a worker would block on them */
 };
 
-/** A script, a transaction or a large command. Only its own thread changes it, under the mutex. */
+/** An offloaded script, transaction or large command. Only its own thread changes it, under the mutex. */
 struct bzs_offloaded_script {
     struct bzs_link link;
     int64_t since_ms; /**< when the script was offloaded, on the monotonic clock */
@@ -93,8 +93,8 @@ int64_t bzs_script_deadline_ms(const struct bzs_server *server, int64_t since_ms
 bool bzs_offloaded_scripts_have_overdue(struct bzs_server *server);
 
 /**
- * Kills the oldest script and all that have exceeded `lua-time-limit`. Returns an error if none was killed,
- * or NULL.
+ * Kills the oldest script and all that have exceeded `lua-time-limit`. Returns NULL if any script was killed,
+ * and an error text otherwise.
  */
 const char *bzs_offloaded_scripts_kill(struct bzs_server *server, bool is_function);
 

@@ -27,8 +27,8 @@ void bzs_replication_stop(struct bzs_server *server);
 void bzs_replication_wake_workers(struct bzs_server *server);
 
 /**
- * Returns the view of the group without this member and without silent members. It is empty on a standalone
- * server.
+ * Gets a view of the group that omits this member and the members that have been silent for an election
+ * timeout. The view is empty on a standalone server.
  */
 void bzs_replication_view_others(const struct bzs_server *server, struct bzs_group_view *view_out);
 

@@ -18,7 +18,7 @@ enum {
     /* Version 0.1.1 searches the attachments one by one, so their number is limited too. */
     LOADED_MAX = 10000,
     EVALUATED_MAX = 1000,
-    EVALUATED_SHARE = 4,          /* Evaluated scripts may use this fraction of script-cache-size. */
+    EVALUATED_SHARE = 4,          /* Evaluated scripts may use script-cache-size divided by this. */
     OFFER_BYTES_MAX = 128 * 1024, /* EVAL makes no more offers once this many bytes wait. */
 };
 
@@ -26,7 +26,10 @@ enum {
  * `is_loaded`. */
 static const char kinds[2] = {'e', 'l'};
 
-/** The number of flushes, and the two queues, whose places are numbered from `begin` to before `end`. */
+/**
+ * The number of flushes and the state of the two queues. The places (entries) of a queue are numbered from
+ * `begin` to `end` - 1.
+ */
 struct head {
     uint64_t flushes;
     struct queue {
@@ -120,7 +123,7 @@ static bool is_stored(blitzdb *db, const char *digest, bool as_loaded) {
 
 /* ---- Changes, which are made under all locks of the database ---- */
 
-/** Removes the oldest place of a queue. Its script stays if it was evaluated at first and loaded later. */
+/** Removes the oldest entry of a queue and its script. An evaluated script stays if it was loaded later. */
 static blitzdb_status drop_oldest(blitzdb *db, struct queue *queue, bool is_loaded) {
     char name[NAME_SIZE];
     uint8_t place[PLACE_SIZE];
@@ -234,7 +237,7 @@ void bzs_script_store_offer(struct bzs_script_store *store, const char *digest, 
     pthread_mutex_unlock(&store->offers_mutex);
 }
 
-/** Takes only the offers that wait now, which limits how much EVAL can make the group write. */
+/** Takes only the offers that are already queued, which limits how much EVAL can make the group write. */
 static bool take_offers(struct bzs_script_store *store, bool stores) {
     struct bzs_link taken;
     bzs_link_init(&taken);

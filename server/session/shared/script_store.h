@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief The scripts that a Raft group keeps in attachments, so that EVALSHA works on every member.
+ * @brief Stores the scripts of a Raft group in attachments of the database, so that EVALSHA works on every
+ *        member.
  *
- * The store lies behind each member's script cache (scripting/script_cache.h). A member reads a script from
- * the store only when its cache lacks it, so a follower has nothing to do for a new script. A digest
- * identifies its text for ever, which is why a cache may keep a script whose change was never committed.
+ * The store backs each member's script cache (scripting/script_cache.h). A member reads a script from the
+ * store only when its cache lacks it, so a follower has nothing to do for a new script. A digest always
+ * identifies the same text, so a cache may keep a script whose change was never committed.
  *
  * Loaded and evaluated scripts are in separate queues of limited size, which drop their oldest scripts. EVAL
  * must not wait for all locks of the database, so it only *offers* its script, and a job stores the offers in
@@ -30,8 +31,7 @@ struct bzs_script_store {
     const struct bzs_config *config;
     /** The number of times that another member has flushed the store. The cache is cleared each time. */
     _Atomic uint64_t clearings;
-    /** The number of role epochs as the leader. In each one, the scripts that are in use are offered again.
-     */
+    /** Counts this member's periods as the leader. In each new one, the scripts in use are offered again. */
     _Atomic uint64_t leaderships;
 
     /** This mutex guards `flushes_seen`, and is taken before the library's locks. */
@@ -77,7 +77,7 @@ blitzdb_status bzs_script_store_load(struct bzs_script_store *store, const char 
 /** Removes all scripts on the leader. The caller clears its own cache afterwards. */
 blitzdb_status bzs_script_store_flush(struct bzs_script_store *store);
 
-/** Advances `clearings` if another member has flushed the store. The member must have a role. */
+/** Increments `clearings` if another member has flushed the store. Only a leader or follower may call it. */
 blitzdb_status bzs_script_store_follow(struct bzs_script_store *store);
 
 #endif

@@ -29,8 +29,8 @@ static void publish_switch(struct bzs_server *server, const char *from, const ch
 }
 
 /**
- * The first leader after the start is published too, as its own successor, because a subscriber that has
- * reconnected may have missed a change.
+ * Records the leader and publishes a change. The first leader after the start is published too, as a switch
+ * from itself to itself, because a subscriber that has reconnected may have missed a change.
  */
 static void set_leader(struct bzs_server *server, uint64_t id, const char *address) {
     struct bzs_sentinel_master *master = &server->sentinel.master;
@@ -49,7 +49,7 @@ void bzs_sentinel_follow_status(struct bzs_server *server) {
     pthread_mutex_lock(&server->sentinel.mutex);
     bzs_raft_status_view(server->raft_status, &view);
     const char *address = leader_address(&view);
-    /* A leader that is transferring leadership does not attract new clients. */
+    /* A leader that is transferring leadership counts as down, so that it gets no new clients. */
     bool is_up =
         address != NULL && (view.leader_id != view.id || server->raft_status->role == BZS_ROLE_LEADER);
     if (is_up != master->is_up || (is_up && view.leader_id != master->id)) {
@@ -99,7 +99,7 @@ bool bzs_sentinel_may_have_misled(struct bzs_server *server, int64_t connected_m
 
 /* ---- Failover. The request is the leader's term (8 bytes, little endian). ---- */
 
-/** The transfer runs in the job pool, because it waits for the Raft thread, which receives the request. */
+/** The transfer waits for the Raft thread. That thread receives the request, so a job runs the transfer. */
 static void run_failover_job(struct bzs_job *job) {
     struct bzs_server *server = BZS_LINK_OWNER(job, struct bzs_server, sentinel.failover_job);
     struct bzs_group_view view;

@@ -20,8 +20,8 @@ void bzs_sentinel_init(struct bzs_sentinel *sentinel);
 void bzs_sentinel_deinit(struct bzs_sentinel *sentinel);
 
 /**
- * Takes note of a change of the Raft status, before the workers are woken. If another member has become the
- * leader, it publishes `+switch-master` to the subscribers of this server.
+ * Handles a change of the Raft status, before the workers are woken. If another member has become the leader,
+ * it publishes `+switch-master` to the subscribers of this server.
  */
 void bzs_sentinel_follow_status(struct bzs_server *server);
 

@@ -52,7 +52,9 @@ struct bzs_server;
 struct bzs_worker;
 struct bzs_telemetry;
 
-/** Actions that wait (deferred.h), oldest first. A zeroed queue is ready after bzs_link_init() of `entries`.
+/**
+ * A queue of deferred actions (deferred.h), oldest first. To initialize it, zero it and call bzs_link_init()
+ * on `entries`.
  */
 struct bzs_deferred_queue {
     struct bzs_link entries;
@@ -70,26 +72,27 @@ struct bzs_offloaded_scripts {
 
 /** What the workers share about forwarded clients (net/forwarding.h). */
 struct bzs_forwarding {
-    /** Takes over a follower's tunnel link, or leaves it to be closed. The Raft thread calls this. */
+    /** Takes over a follower's tunnel link; otherwise the link is closed. The Raft thread calls this. */
     void (*adopt_link)(struct bzs_server *server, struct bzs_peer_connection *connection);
     uint64_t first_client_id; /**< The ids of this server's own clients are above this constant. */
     _Atomic unsigned links_adopted, links_in;
     _Atomic unsigned clients_out;    /**< The clients that this member forwards. */
     _Atomic unsigned clients_in;     /**< The clients that other members forward to this one. */
     _Atomic uint64_t commands;       /**< The commands that this member has forwarded. */
-    _Atomic uint64_t failures;       /**< How often a known leader could not take a client. */
+    _Atomic uint64_t failures;       /**< How often a known leader could not accept a client. */
     struct bzs_job events_job;       /**< This job applies `received_events` (group_events.h). */
     _Atomic int64_t received_events; /**< The last `notify-keyspace-events` that is to be applied. */
 };
 
-/** The leader, as Sentinel clients are told about it. */
+/** The leader, as it is reported to Sentinel clients. */
 struct bzs_sentinel_master {
     uint64_t id; /**< the last known leader, or 0 if there was none since the start */
     char address[BZS_MEMBER_ADDRESS_SIZE];
-    bool is_up;               /**< That member is still the leader. */
-    int64_t since_ms;         /**< when `id` or `is_up` last changed, on the monotonic clock */
-    int64_t doubted_until_ms; /**< The leader has closed a link, and may turn out to be dead by this time. */
-    int64_t deposed_ms;       /**< when this member last stopped being the master, or 0 */
+    bool is_up;       /**< That member is still the leader. */
+    int64_t since_ms; /**< when `id` or `is_up` last changed, on the monotonic clock */
+    /** After the leader has closed a link, it is suspected of having crashed until this time. */
+    int64_t doubted_until_ms;
+    int64_t deposed_ms; /**< when this member last stopped being the master, or 0 */
 };
 
 /** The state of a member as a Sentinel (sentinel.h). */

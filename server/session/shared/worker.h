@@ -78,13 +78,13 @@ struct bzs_role_epoch {
     uint64_t committed;      /**< The log is committed at least up to this position. */
     _Atomic uint64_t losses; /**< the count of slot losses when the sessions were last checked */
     uint64_t status_changes_seen; /**< the last value seen of the server's `raft_status_changes` */
-    int64_t down_since_ms;        /**< since when commands have found no leader, or 0 */
+    int64_t down_since_ms;        /**< when commands first found no leader, or 0 */
     /* The replies of the current connection depend on these two fields; see session/read_position.h. */
     uint64_t read_position;      /**< the position of the last change of the keys that were read */
     unsigned whole_log_commands; /**< the number of commands that depend on the whole log */
     bool leads;
     bool saw_data; /**< A command of the current connection has accessed data. */
-    bool in_doubt; /**< Replies were made after the lease expired, and wait for its renewal. */
+    bool in_doubt; /**< Replies were produced after the lease expired, and wait for its renewal. */
 };
 
 /** One worker. */
@@ -111,7 +111,7 @@ struct bzs_worker {
     /** The size of the current input buffer if a background command may take it over, or 0. */
     size_t input_size;
     bool has_wakeups;                       /**< Other workers must be woken at the end of this iteration. */
-    uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< a bit for each worker to wake */
+    uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< one bit for each worker that must be woken */
     struct bzs_script_buffers script_buffers;
     struct bzs_role_epoch role_epoch;
 
