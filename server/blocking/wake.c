@@ -100,7 +100,8 @@ static struct bzs_background *claim_next(struct bzs_key_queue *queue,
         if (is_due && (background == new_client || !is_disconnected(background)) &&
             claim(background->session))
             return background;
-        /* The other clients wait for the same thing, but a new client may still have to get WRONGTYPE. */
+        /* If all clients wait for the same thing, the rest need no check, unless a new client may get
+         * WRONGTYPE. */
         if (!is_due && !queue->is_mixed && (new_client == NULL || background->type == BLITZDB_TYPE_STREAM))
             break;
         queue->examined = entry;
@@ -127,9 +128,9 @@ static void run_if_permitted(struct bzs_call *call) {
 }
 
 /**
- * Returns the queue of the key that a claimed client prefers. One transaction may have filled several of its
- * keys, and the command prefers those that it names before the key of the ready queue. A stream reader has no
- * preference, because it reads all of its keys.
+ * Returns the queue of the key that a claimed client prefers. One transaction may have filled several of the
+ * client's keys, and a command prefers the key that it names first. A stream reader has no preference,
+ * because it reads all of its keys.
  */
 static struct bzs_key_queue *preferred_queue(const struct bzs_background *background,
                                              struct bzs_key_queue *ready) {
@@ -145,7 +146,7 @@ static struct bzs_key_queue *preferred_queue(const struct bzs_background *backgr
 }
 
 /**
- * Runs the command of a claimed client and wakes the client, after which the queue may have been freed. The
+ * Runs the command of a claimed client and wakes the client. The queue may have been freed afterwards. The
  * client stays blocked if another thread has taken the element first.
  */
 static void serve(struct bzs_blocked_clients *clients, const struct bzs_key_queue *queue,
@@ -188,7 +189,7 @@ static void serve_ready(struct bzs_blocked_clients *clients, const struct bzs_ba
     }
 }
 
-/** Notes whether a client waits for something other than the client before it in a queue. */
+/** Marks the queue as mixed if a client waits for something different from the client before it. */
 static void compare_with_previous(struct bzs_key_queue_entry *entry) {
     struct bzs_link *previous = entry->link.previous;
     if (previous != &entry->queue->entries)

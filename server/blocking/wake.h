@@ -9,10 +9,10 @@
  *     BLPOP k 0    joins the queue of k, and then reads k, both under the mutex of the queues
  *     RPUSH k v    writes k, then checks whether k has a queue, and if so runs the BLPOP
  *
- * At least one of the two sees the other, so no wake-up is lost. A writer serves the blocked clients before
- * its own next command, so it cannot take back an element that is due to them. The command's declaration says
- * which keys it has written, so the handlers of writes need to do nothing. For the handlers of blocking
- * commands, see commands/blocking.h.
+ * Either BLPOP sees the element or RPUSH sees the queue, so no wake-up is lost. A writer serves the blocked
+ * clients before its own next command, so that command cannot pop an element before they do. The command's
+ * declaration says which keys it has written, so the handlers of writes need to do nothing. For the handlers
+ * of blocking commands, see commands/blocking.h.
  */
 #ifndef BLITZDB_SERVER_WAKE_H
 #define BLITZDB_SERVER_WAKE_H
@@ -27,7 +27,10 @@ struct bzs_wake_condition {
     struct bzs_timeout timeout;
     /** For each stream, the ID after which it must have entries. It may be NULL. */
     blitzdb_stream_id *after;
-    /** The argument that names a consumer group, or 0. The group must have new entries, or be gone. */
+    /**
+     * The argument that names a consumer group, or 0. New entries for the group, or its removal, end the
+     * wait.
+     */
     size_t group;
 };
 

@@ -143,7 +143,7 @@ bool bzs_blocked_clients_withdraw(struct bzs_blocked_clients *clients, struct bz
     return has_waited;
 }
 
-/** A hash collision does no harm, because it only causes a needless look at the other key. */
+/** A hash collision does no harm, because it only causes a needless check of the other key. */
 void bzs_blocked_clients_signal(struct bzs_blocked_clients *clients, struct bzs_slice key) {
     struct bzs_node *node = bzs_map_first(&clients->queues, hash_of(clients, key));
     for (; node != NULL; node = bzs_map_next(node))

@@ -3,8 +3,8 @@
  * @brief The blocked clients of all workers: one queue for each key, in the order of arrival.
  *
  * A queue is ready while its key may be able to serve one of its clients; blocking/wake.h serves the ready
- * queues. A writer finds out without a lock that no client waits for its key, first from `queue_count` and
- * then from a counter that is chosen by the hash of the key's name.
+ * queues. A writer can tell without a lock that no client waits for its key: it checks `queue_count`, and
+ * then the counter that the hash of the key's name selects.
  *
  * Threads: the caller holds the mutex, unless a function says otherwise. The library is called under the
  * mutex, so the mutex must never be taken inside a section or a callback of the library.
@@ -27,7 +27,7 @@ enum { BZS_BLOCKED_CLIENTS_COUNTERS = 4096 };
 
 /** The queue of the clients that are blocked on one key. It is never empty. */
 struct bzs_key_queue {
-    struct bzs_node node; /**< Hashed by the key's name, without the keyspace. */
+    struct bzs_node node; /**< The node is hashed by the key's name, without the keyspace. */
     struct bzs_link all, ready;
     struct bzs_link entries;
     /** The entries up to this link could not be served since the queue was last marked as ready. */
@@ -50,7 +50,7 @@ struct bzs_key_queue_entry {
     blitzdb_stream_id after; /**< For a stream, the ID after which the client wants entries. */
 };
 
-/** A blocked client. A zeroed one is in no queue. */
+/** A blocked client. A zeroed structure is in no queue. */
 struct bzs_blocked_client {
     struct bzs_key_queue_entry *entries;
     size_t entry_count;
@@ -64,7 +64,7 @@ struct bzs_blocked_clients {
     struct bzs_key_watcher watcher;
     struct bzs_link all, ready;
 
-    /* Read without the mutex */
+    /* The following fields may be read without the mutex. */
     _Alignas(64) _Atomic size_t queue_count;
     _Atomic size_t consumer_queue_count; /**< The number of queues that have `consumers`. */
     _Atomic int64_t checked_period;      /**< See bzs_wake_if_streams_are_gone(). */
@@ -72,7 +72,7 @@ struct bzs_blocked_clients {
     _Atomic unsigned counters[BZS_BLOCKED_CLIENTS_COUNTERS];
 };
 
-/** These two functions are called without the mutex. No client may still be blocked at the deinit. */
+/** These two functions are called without the mutex. All clients must be removed before the deinit. */
 void bzs_blocked_clients_init(struct bzs_blocked_clients *clients);
 void bzs_blocked_clients_deinit(struct bzs_blocked_clients *clients);
 
@@ -98,7 +98,7 @@ void bzs_blocked_clients_set_group(struct bzs_blocked_clients *clients, struct b
 /** Removes a client from all its queues. */
 void bzs_blocked_clients_remove(struct bzs_blocked_clients *clients, struct bzs_blocked_client *client);
 
-/** Takes the mutex and removes a client. Returns false if it was in no queue, as after being served. */
+/** Takes the mutex and removes a client. Returns false if it was in no queue, e.g. because it was served. */
 bool bzs_blocked_clients_withdraw(struct bzs_blocked_clients *clients, struct bzs_blocked_client *client);
 
 /** Appends a queue to the ready queues, unless it is ready already. */
