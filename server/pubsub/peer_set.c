@@ -51,7 +51,7 @@ static bool must_stay(const struct bzs_peer_slot *slot) {
            (slot->membership != NULL || !atomic_load_explicit(&slot->peer->gone, memory_order_relaxed));
 }
 
-/** Moves the peers that must stay to a table that is at most half full. Returns false without memory. */
+/** Moves the peers that must stay to a table that is at most half full. Returns false if memory ran out. */
 static bool resize(struct bzs_peer_set *set) {
     struct bzs_peer_set resized = {0};
     uint32_t staying = 0;
@@ -98,7 +98,7 @@ void bzs_peer_set_remove(struct bzs_peer_set *set, struct bzs_peer *peer) {
     /* The following peers are inserted again, because the empty slot might end a search for them. */
     while (slot_at(set, ++index)->peer != NULL)
         put(set, take(set, index));
-    /* Publishing reads every slot. Without memory the table stays large, which is only slower. */
+    /* A sparse table is shrunk because publishing reads every slot. A failure only costs time. */
     if (set->count < set->mask / 8)
         (void)resize(set);
 }

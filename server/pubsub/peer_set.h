@@ -20,13 +20,13 @@ struct bzs_peer_slot {
     struct bzs_membership *membership; /**< The entry in the peer's list of topics, or NULL if it has none. */
 };
 
-/** A zeroed set is empty. */
+/** A set of peers. A zeroed set is empty. */
 struct bzs_peer_set {
     union {
         struct bzs_peer_slot only;   /**< The single slot while `mask` is 0. */
         struct bzs_peer_slot *slots; /**< The allocated slots otherwise. */
     };
-    uint32_t mask; /**< The number of slots, less 1. */
+    uint32_t mask; /**< The number of slots minus 1. */
     uint32_t count;
 };
 
