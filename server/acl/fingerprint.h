@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief A hash of all users, with which the members of a Raft group find out that their users differ.
+ * @brief Computes a hash of all users, so that the members of a Raft group can detect that their users
+ *        differ.
  *
  * It covers names, flags, rules and the number of passwords. It does not cover the passwords themselves,
  * because each server salts them differently, and because the hash is not kept secret.

@@ -12,7 +12,7 @@ static bool is_quote(char c) {
 
 static bool needs_quotes(struct bzs_slice word) {
     char reason[BZS_LINE_REASON_SIZE];
-    /* Without this, bzs_line_check() would treat a name that starts with '#' as a comment. */
+    /* Leading '#' characters are skipped, because bzs_line_check() would treat the name as a comment. */
     while (word.size > 1 && word.data[0] == '#')
         word = bzs_slice_from(word, 1);
     return word.size > 0 && (is_quote(word.data[0]) || is_quote(word.data[word.size - 1]) ||

@@ -20,7 +20,7 @@ struct bzs_saved_users {
     bool is_stale; /**< The last write has failed, so the next one has to replace the file. */
 };
 
-/** Returns false if memory ran out. */
+/** Initializes the state for the file in `dir`. Returns false if memory ran out. */
 bool bzs_saved_users_init(struct bzs_saved_users *copy, struct bzs_access *access, const char *dir,
                           const struct bzs_messages *messages);
 void bzs_saved_users_deinit(struct bzs_saved_users *copy);

@@ -28,7 +28,7 @@ struct bzs_rule {
     size_t argument_at;
 };
 
-/** The rules about commands, keys or channels, in their order. */
+/** An ordered list of the rules for commands, for keys or for channels. */
 struct bzs_rules {
     bool has_all; /**< The rules start from allowing everything instead of nothing. */
     struct bzs_rule *items;
@@ -48,7 +48,7 @@ void bzs_selector_deinit(struct bzs_selector *selector);
 /** Copies into a zeroed selector. Returns false if memory ran out; `to` must be released even then. */
 bool bzs_selector_copy(struct bzs_selector *to, const struct bzs_selector *from);
 
-/** Applies a rule that is not empty. */
+/** Applies a rule, which must not be empty. */
 const char *bzs_selector_apply(struct bzs_selector *selector, struct bzs_slice rule);
 
 /** Returns true if the selector allows a command, regardless of its keys and channels. */

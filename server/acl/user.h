@@ -30,7 +30,7 @@ struct bzs_user {
     struct bzs_password *passwords;
     struct bzs_selector *selectors; /**< The first selector holds the rules outside parentheses. */
     size_t password_count, selector_count;
-    /** This field is last, so that updating it does not disturb the cache line that every command reads. */
+    /** This field is last, so that updates do not invalidate the cache line that every command reads. */
     _Atomic size_t ref_count;
 };
 

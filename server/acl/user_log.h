@@ -31,7 +31,7 @@ struct bzs_user_update {
     bool leads;
     bool is_whole; /**< The text describes all users, and not only changes. */
     bool is_long;  /**< The log has grown long, so the leader should append all users again to shorten it. */
-    char *text;    /**< The entries one after another, or NULL if there are none. The caller frees it. */
+    char *text;    /**< The concatenated entries, or NULL if there are none. The caller frees the text. */
     size_t size;
 };
 
