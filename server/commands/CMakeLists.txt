@@ -1,4 +1,4 @@
-# What the handlers share, and the list of families.
+# The code that the handlers share, and the list of command families.
 target_sources(
     blitzdb_server_core
     PRIVATE args.c
@@ -7,7 +7,7 @@ target_sources(
            long.c
             families.c)
 
-# What the commands do: a folder a subject, a file a family.
+# The handlers, with one folder for each subject and one file for each command family.
 target_sources(
     blitzdb_server_core
     PRIVATE strings/string_options.c

@@ -10,7 +10,7 @@
 
 #include "commands/command.h"
 
-/** Describes what a command takes from its keys, and how long it may block. */
+/** Describes what a command pops from its keys, and how long it may block. */
 struct bzs_block {
     size_t first, count; /**< The range of the arguments that are keys. */
     uint32_t type;       /**< The ::blitzdb_type that a key must hold to wake the client. */
@@ -25,7 +25,7 @@ struct bzs_block {
 };
 
 /**
- * Calls `take` now, or blocks the client until a key is ready. A timeout is answered with a null array.
+ * Calls `take` now, or blocks the client until a key is ready. After a timeout the client gets a null array.
  * Returns false if all keys are empty and the command may not block; the caller must reply then.
  */
 bool bzs_block(struct bzs_call *call, const struct bzs_block *block);

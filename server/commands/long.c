@@ -80,7 +80,7 @@ struct sample {
     unsigned common; /**< the number of members that all sources have */
 };
 
-/* A sample must contain SAMPLE_COMMON common members, so that one lucky draw does not decide. */
+/* A sample needs SAMPLE_COMMON members that all sources have, so that one lucky draw does not decide. */
 enum { SAMPLE_SIZE_MAX = 128, SAMPLE_COMMON = 3, SAMPLE_SOURCES_MAX = 16 };
 
 static int note_presence(void *is_present, const blitzdb_element *member) {

@@ -65,7 +65,8 @@ bool bzs_long_limit_on_keys(const struct bzs_call *call, uint64_t limit);
 
 /**
  * Returns true if the elements that the count asks for weigh at least ::BZS_LONG_ELEMENTS. A negative count
- * allows repeats. The count is argument 2, or the last argument if it follows the word COUNT.
+ * may return an element repeatedly. The count is argument 2, or the last argument if it follows the word
+ * COUNT.
  */
 bool bzs_long_count(const struct bzs_call *call);
 

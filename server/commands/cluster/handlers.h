@@ -15,7 +15,7 @@ static inline bool bzs_call_has_cluster(struct bzs_call *call) {
            bzs_refuse(call, "ERR This instance has cluster support disabled");
 }
 
-/* Subcommands that report the topology (topology.c) */
+/* These subcommands report the topology (topology.c). */
 void bzs_run_cluster_addresses(struct bzs_call *call);
 void bzs_run_cluster_info(struct bzs_call *call);
 void bzs_run_cluster_myid(struct bzs_call *call);
@@ -30,7 +30,7 @@ void bzs_run_cluster_slots(struct bzs_call *call);
  */
 bool bzs_arg_member(struct bzs_call *call, size_t index, char address_out[BZS_MEMBER_ADDRESS_SIZE]);
 
-/* Subcommands that change the cluster (admin.c) */
+/* These subcommands change the cluster (admin.c). */
 void bzs_run_cluster_forget(struct bzs_call *call);
 void bzs_run_cluster_handover(struct bzs_call *call);
 void bzs_run_cluster_meet(struct bzs_call *call);

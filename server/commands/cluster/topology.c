@@ -200,10 +200,10 @@ static void reply_slots(struct bzs_call *call, const struct bzs_topology *topolo
 }
 
 /**
- * Works like check_knows_slots(), and also refuses if this member has had no leader for long. During an
- * election a member lists itself as the master, because it holds commands until it can redirect them. A
- * member that stays cut off must stop doing so, or its clients would never find the real leader. CLUSTER
- * NODES is exempt, because operators need it during an outage.
+ * Works like check_knows_slots(), and also refuses if this member has had no leader for longer than an
+ * election takes. During an election a member lists itself as the master, because it holds commands until it
+ * can redirect them. A member that stays cut off must stop doing so, or its clients would never find the real
+ * leader. CLUSTER NODES is exempt, because operators need it during an outage.
  */
 static bool check_can_route(struct bzs_call *call) {
     return check_knows_slots(call) && (!bzs_sentinel_is_leader_overdue(call->server) ||

@@ -67,7 +67,7 @@ void bzs_elements_scan(struct bzs_call *call, uint32_t type);
 /** Runs HRANDFIELD, SRANDMEMBER or ZRANDMEMBER. */
 void bzs_elements_random(struct bzs_call *call, uint32_t type);
 
-/** What a command does with a union, intersection or difference. */
+/** Says whether a command replies with, counts or stores a union, intersection or difference. */
 enum bzs_combined {
     BZS_COMBINED_SHOWN,
     BZS_COMBINED_COUNTED,

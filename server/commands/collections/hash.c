@@ -124,7 +124,7 @@ static void run_hincrby(struct bzs_call *call) {
 }
 
 /**
- * Checks that the increment is a finite number. Redis does this before it looks at the key, and uses separate
+ * Checks that the increment is a finite number. Redis does this before it looks up the key, and uses separate
  * error messages for it. Returns false after an error reply.
  */
 static bool check_delta(struct bzs_call *call, struct bzs_slice delta) {

@@ -203,7 +203,10 @@ static int note_match(void *is_found, uint64_t index) {
     return 1;
 }
 
-/** Returns the number of comparisons that make a search long. Each reads at most the size of `wanted`. */
+/**
+ * Returns the number of comparisons that make a search long. Each comparison reads at most `wanted.size`
+ * bytes.
+ */
 static uint64_t long_search_length(struct bzs_slice wanted) {
     return wanted.size <= BZS_WEIGHT_BYTES ? BZS_LONG_ELEMENTS
                                            : 1 + (size_t)BZS_LONG_ELEMENTS * BZS_WEIGHT_BYTES / wanted.size;

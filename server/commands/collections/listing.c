@@ -37,8 +37,8 @@ void bzs_listing_begin(struct bzs_listing *listing, struct bzs_call *call, unsig
 }
 
 /**
- * Estimates from the elements so far whether the whole reply is large enough for the job pool. It waits for
- * several checks, because a few large elements say little about the others.
+ * Estimates from the elements so far whether the whole reply is large enough for the job pool. It decides
+ * only after several size checks, because a few large elements say little about the others.
  */
 static bool will_be_long(const struct bzs_listing *listing) {
     const uint64_t size = bzs_reply_stream_end(listing->call->reply) - listing->start;

@@ -21,14 +21,14 @@
 enum bzs_shape {
     BZS_WITH_VALUES = 1 << 0,   /**< a value follows each name; in RESP3 each pair is an array */
     BZS_WITH_SCORES = 1 << 1,   /**< a score follows each name; in RESP3 each pair is an array */
-    BZS_WITHOUT_NAMES = 1 << 2, /**< only the values or scores */
+    BZS_WITHOUT_NAMES = 1 << 2, /**< only the values or scores are written */
     BZS_FLAT = 1 << 3,          /**< the pairs are not arrays, even in RESP3 */
     BZS_NESTED = 1 << 4,        /**< the pairs are arrays, even in RESP2 */
-    BZS_AS_MAP = 1 << 5,        /**< a map in RESP3 */
-    BZS_AS_SET = 1 << 6,        /**< a set in RESP3 */
+    BZS_AS_MAP = 1 << 5,        /**< the reply is a map in RESP3 */
+    BZS_AS_SET = 1 << 6,        /**< the reply is a set in RESP3 */
     BZS_AS_ONE = 1 << 7,        /**< a single element or null, not an array */
-    BZS_NULL_IF_NONE = 1 << 8,  /**< a null array in place of an empty one */
-    BZS_AS_PRESENCE = 1 << 9,   /**< 1 for an element, and 0 in place of null for an absent one */
+    BZS_NULL_IF_NONE = 1 << 8,  /**< a null array replaces an empty array */
+    BZS_AS_PRESENCE = 1 << 9,   /**< each element is written as 1, and an absent one as 0 instead of null */
     BZS_ASCENDING = 1 << 10,    /**< leading integers are sorted, as in a set that began as an intset */
     /** The command only reads, so it may start again in the job pool if its reply turns out to be long. */
     BZS_RESTARTABLE = 1 << 11,
@@ -46,7 +46,7 @@ struct bzs_listing {
     uint64_t start;      /**< the offset of the reply in the output stream */
     uint64_t check_size; /**< the number of unsent bytes above which the size of the reply is checked */
     unsigned checks;     /**< the number of those checks so far */
-    uint64_t shown;      /**< elements so far, absent ones included */
+    uint64_t shown;      /**< the number of elements so far, including absent ones */
     uint64_t absent;     /**< the number of absent elements among `shown` */
     size_t held;         /**< the number of integers that are buffered for sorting */
     size_t capacity;     /**< the capacity of `integers` */

@@ -11,7 +11,7 @@
 #include "commands/data.h"
 #include "cursors/cursor_tag.h"
 
-/** One step of a scan. */
+/** The arguments and the results of one call of a scan command. */
 struct bzs_scan {
     const struct bzs_cluster *cluster; /**< keys in the slots of other shards are hidden */
     uint64_t cursor;
@@ -33,7 +33,7 @@ bool bzs_scan_options(struct bzs_scan *scan, struct bzs_call *call, uint32_t typ
 /** Replies with the cursor and the results, or with the error of `status`. It frees the scan's buffer. */
 void bzs_scan_end(struct bzs_scan *scan, struct bzs_call *call, blitzdb_status status);
 
-/** The `is_long` of the scan of a collection. Returns true if both the COUNT and the collection are large. */
+/** The `is_long` of HSCAN, SSCAN and ZSCAN. Returns true if both COUNT and the collection are large. */
 bool bzs_scan_is_long(const struct bzs_call *call);
 
 #endif

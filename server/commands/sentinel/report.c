@@ -23,7 +23,7 @@ struct instance {
     uint64_t id;
     struct bzs_endpoint endpoint;
     int64_t silent_ms;
-    int64_t down_ms; /**< How long it has been down, or a negative number if it is up. */
+    int64_t down_ms; /**< How long the instance has been down, or a negative number if it is up. */
 };
 
 static int64_t down_after_ms(const struct bzs_sentinel_report *report) {
@@ -148,7 +148,7 @@ static void reply_fields(struct bzs_reply *reply, struct fields *fields) {
 void bzs_sentinel_report_address(const struct bzs_sentinel_report *report) {
     struct bzs_reply *reply = report->call->reply;
     char digits[BZS_DECIMAL_SIZE];
-    /* The client then asks the next member, which may be in contact with a quorum and know the leader. */
+    /* After a null reply the client asks the next member, which may reach a quorum and know the leader. */
     if (!report->master.is_up) {
         bzs_reply_null_array(reply);
         return;
@@ -185,7 +185,7 @@ static void reply_replica(const struct bzs_sentinel_report *report, const struct
     char name[BZS_MEMBER_ADDRESS_SIZE];
     struct bzs_endpoint master = master_endpoint(report);
     struct instance replica = instance_of(report, peer);
-    /* As in Redis, the link is down during a synchronization, so that clients do not read there. */
+    /* As in Redis, the link is down during a synchronization, so that clients do not read from it. */
     bool is_linked = report->master.is_up && replica.down_ms < 0 && bzs_raft_peer_has_data(peer);
     snprintf(name, sizeof(name), strchr(replica.endpoint.host, ':') != NULL ? "[%s]:%d" : "%s:%d",
              replica.endpoint.host, replica.endpoint.port);

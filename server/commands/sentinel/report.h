@@ -37,7 +37,7 @@ void bzs_sentinel_report_sentinels(const struct bzs_sentinel_report *report);
 /** Replies with this member's id, which is the same as in CLUSTER MYID. */
 void bzs_sentinel_report_id(const struct bzs_sentinel_report *report);
 
-/** Answers ROLE on the Sentinel port. */
+/** Replies to ROLE on the Sentinel port. */
 void bzs_sentinel_report_role(struct bzs_call *call);
 /** Replies to INFO on the Sentinel port. The reply reveals nothing about the data or the machine. */
 void bzs_sentinel_report_info(struct bzs_call *call);

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The SENTINEL subcommands. Every member answers them itself, and never passes them to the leader.
+ * @brief The SENTINEL subcommands. Every member runs them itself, and never forwards them to the leader.
  */
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief DUMPALL, with which `blitzdb-cli dump` takes a backup of one point in time.
+ * @brief DUMPALL, with which `blitzdb-cli dump` takes a point-in-time backup.
  */
 #include "backup/dump_encoder.h"
 #include "commands/command.h"

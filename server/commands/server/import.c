@@ -26,7 +26,7 @@
 /* The progress of the latest import. It is stored as the text "id sequence error". */
 struct state {
     int64_t id, sequence;              /* The id is 0 if there has been no import. */
-    char error[BZS_IMPORT_ERROR_SIZE]; /* It is empty unless a command has failed. */
+    char error[BZS_IMPORT_ERROR_SIZE]; /* The text is empty unless a command has failed. */
 };
 
 /* One call of a subcommand, which runs in a section. */

@@ -62,7 +62,7 @@ static void run(struct bzs_call *call, blitzdb_section *section, bool may_write)
 }
 
 struct batch {
-    struct bzs_call call; /* Its reply is a scratch buffer. */
+    struct bzs_call call; /* The reply of this call is a scratch buffer. */
     blitzdb_section *section;
     char *error;
 };

@@ -58,7 +58,7 @@ static const char *state_of(const struct bzs_group_view *view, int role) {
     return role >= BZS_ROLE_LEADER ? "leader" : role == BZS_ROLE_FOLLOWER ? "follower" : "loading";
 }
 
-/** Returns the size of the part of an address that clients use. */
+/** Returns the length of a member address without its `@port` suffix, which clients do not use. */
 static int client_size(const char *address) {
     return (int)strcspn(address, "@");
 }

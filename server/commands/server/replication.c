@@ -12,7 +12,7 @@ static bool is_member(const struct bzs_call *call) {
     return call->server->raft_status != NULL;
 }
 
-/** ASKING has no effect. Slots change their owner atomically, so no client is ever redirected with -ASK. */
+/** ASKING has no effect, because a slot changes its owner atomically and never has two owners. */
 static void run_asking(struct bzs_call *call) {
     if (is_member(call))
         bzs_reply_simple(call->reply, "OK");

@@ -21,7 +21,7 @@ struct parser {
     size_t next;
     uint32_t order; /**< the flag of the last ASC or DESC */
     bool stores_distance;
-    bool has_member, has_point; /**< how the centre was given */
+    bool has_member, has_point; /**< true if the centre was given as a member or as a point */
 };
 
 /** Consumes `count` arguments, and returns the index of the first. */

@@ -11,9 +11,9 @@
 
 /** How a command specifies its area. A command may store its result if it has ::BZS_WRITE. */
 enum bzs_geo_form {
-    BZS_GEO_BY_OPTIONS,    /**< GEOSEARCH */
-    BZS_GEO_AROUND_POINT,  /**< GEORADIUS */
-    BZS_GEO_AROUND_MEMBER, /**< GEORADIUSBYMEMBER */
+    BZS_GEO_BY_OPTIONS,    /**< The options give the area, as in GEOSEARCH. */
+    BZS_GEO_AROUND_POINT,  /**< The area is a circle around a point, as in GEORADIUS. */
+    BZS_GEO_AROUND_MEMBER, /**< The area is a circle around a member, as in GEORADIUSBYMEMBER. */
 };
 
 struct bzs_geo_query {

@@ -42,8 +42,8 @@ static int reply_member(void *user, const blitzdb_geo_member *member) {
 }
 
 /**
- * Returns true if the handler tries the search in the event loop with a work limit, and offloads the call if
- * it reaches that limit. is_long() then needs no estimate.
+ * Returns true if the handler first tries the search on the worker, with a work limit. The handler offloads
+ * the call if the search reaches that limit, so is_long() needs no estimate.
  */
 static bool is_tried_inline(const struct bzs_call *call) {
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];

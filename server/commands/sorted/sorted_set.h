@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Adding to a sorted set, which ZADD and GEOADD share.
+ * @brief The code for adding members to a sorted set, which ZADD and GEOADD share.
  */
 #ifndef BLITZDB_SERVER_SORTED_SET_H
 #define BLITZDB_SERVER_SORTED_SET_H

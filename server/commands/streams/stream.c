@@ -53,7 +53,8 @@ struct bzs_reply *bzs_stream_next_item(struct bzs_listing *listing) {
     struct bzs_reply *reply = listing->call->reply;
     if (listing->shown++ == 0 && listing->count != NULL)
         bzs_reply_array(reply, *listing->count);
-    (void)bzs_listing_may_continue(listing); /* The callers stop after this item. */
+    /* The result is ignored, because the caller still writes this item. */
+    (void)bzs_listing_may_continue(listing);
     return reply;
 }
 

@@ -40,7 +40,7 @@ bool bzs_stream_found(struct bzs_call *call, blitzdb_status status, struct bzs_s
                       struct bzs_slice group);
 
 /**
- * Like bzs_stream_found(), but for subcommands, which have key and group in arguments 2 and 3. The error says
+ * Works like bzs_stream_found() for subcommands, whose key and group are arguments 2 and 3. The error says
  * which of the two is absent.
  */
 bool bzs_stream_found_which(struct bzs_call *call, blitzdb_status status, const char *no_key_error);
@@ -55,9 +55,9 @@ struct bzs_reply *bzs_stream_next_item(struct bzs_listing *listing);
 /** Adds an entry to the reply. It is a ::blitzdb_stream_entry_fn whose `user` is a ::bzs_listing. */
 int bzs_stream_show_entry(void *user, blitzdb_stream_entry *entry);
 
-/** Returns true if this argument exists and is a count small enough for the event loop. */
+/** Returns true if this argument exists and is a count so small that the call need not be offloaded. */
 bool bzs_stream_asks_for_few(const struct bzs_call *call, size_t index);
-/** Returns true if the group in arguments 1 and 2 has too many pending entries for the event loop. */
+/** Returns true if the group in arguments 1 and 2 has enough pending entries to offload the call. */
 bool bzs_stream_has_many_pending(const struct bzs_call *call);
 
 #endif

@@ -16,7 +16,7 @@ enum { STEP_DEFAULT = 100, STEPS_MAX = 100, TRIMMED_MAX = 1000000 };
 /** The options of XADD and XTRIM during parsing. */
 struct options {
     blitzdb_stream_options of_library;
-    size_t at; /**< the next argument */
+    size_t at; /**< the index of the next argument */
     bool is_approximate, has_limit, has_policy;
 };
 

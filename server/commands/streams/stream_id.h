@@ -49,7 +49,7 @@ void bzs_reply_stream_id(struct bzs_reply *reply, blitzdb_stream_id id);
 /** Up to this many ids of a command are kept on the stack. */
 enum { BZS_STREAM_IDS_INLINE = 64 };
 
-/** Several arguments as ids, with room for a ::blitzdb_stream_result for each. */
+/** The ids parsed from several arguments, with room for a ::blitzdb_stream_result for each. */
 struct bzs_stream_ids {
     blitzdb_stream_id *list;
     int32_t *results;

@@ -124,7 +124,7 @@ static void put_id(const struct report *report, const char *name, blitzdb_stream
     bzs_reply_stream_id(report->reply, id);
 }
 
-/** Begins the map of a group or consumer with its first field. */
+/** Begins the map of a group or consumer, and writes its `name` field. */
 static struct report *next_named(struct list *list, size_t fields, const void *name, size_t name_size) {
     struct report *report = next_item(list);
     bzs_reply_map(report->reply, fields);
@@ -298,7 +298,7 @@ static void run_help(struct bzs_call *call) {
 
 /* ---- XPENDING ---- */
 
-/** The parts of a summary, which are gathered before its reply can begin. */
+/** The parts of XPENDING's summary, which are collected before the reply can begin. */
 struct summary {
     blitzdb_stream_id id;
     struct bzs_reply busy; /**< the consumers that have pending entries */

@@ -19,7 +19,7 @@
 
 /** The parsed arguments of XREAD or XREADGROUP. */
 struct reading {
-    /** In the arguments, the ids follow the range of keys that this condition names. */
+    /** `first` and `count` give the arguments that are keys. The ids follow them. */
     struct bzs_wake_condition condition;
     uint64_t limit;
     uint32_t flags;
@@ -195,7 +195,7 @@ static blitzdb_status list_keys(struct bzs_call *call, const struct reading *rea
                                                  .limit = reading->limit,
                                                  .reader = is_in_group(call) ? &reader : NULL,
                                                  .flags = reading->flags};
-    struct key_listing keys; /* not cleared, because a listing is large */
+    struct key_listing keys; /* The struct is not zeroed, because its listing is large. */
     keys.call = call;
     keys.cursors = reading->cursors;
     keys.passed = keys.shown = 0;
@@ -336,7 +336,7 @@ static void run_xread(struct bzs_call *call) {
         free(reading.cursors);
 }
 
-/* ---- For the declarations ---- */
+/* ---- Callbacks of the command declarations ---- */
 
 /** Counts the entries that are pending for the call's consumer, from an id on. */
 static uint64_t count_pending(const struct bzs_call *call, const struct bzs_wake_condition *condition,

@@ -7,8 +7,8 @@
 
 /** The parsed arguments of one of these commands. */
 struct removal {
-    struct bzs_slice group; /**< the group that acknowledges, or NULL */
-    size_t first, count;    /**< the arguments that are ids */
+    struct bzs_slice group; /**< the consumer group that acknowledges the entries, or NULL data */
+    size_t first, count;    /**< the range of the arguments that are ids */
     uint32_t flags;
     bool replies_per_id; /**< the reply has a result for each id instead of a count */
 };

@@ -11,7 +11,7 @@
  * the error. */
 bool bzs_lookup_succeeded(struct bzs_call *call, blitzdb_status status);
 
-/** The keys from one argument to the last, with room for the status of each. */
+/** The keys from argument `first` to the last argument, with room for the status of each. */
 struct bzs_lookups {
     size_t first, count;
     blitzdb_txn *txn; /**< NULL unless the command writes */

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Options of commands on strings; see string_options.h.
+ * @brief Parses the options of the string commands; see string_options.h.
  */
 #include "commands/strings/string_options.h"
 
