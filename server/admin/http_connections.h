@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Keeps room on the HTTP port for a new connection by closing the oldest one when the port is full.
+ * @brief Closes the oldest connection of the HTTP port when the port is full, so that a new connection is
+ *        always accepted.
  *
  * Each connection carries one request, which gets its response as soon as it has arrived. So the oldest
  * connection belongs to a client that is idle or slow, and a health check never waits for it. Only the thread
@@ -13,7 +14,7 @@
 
 #include "admin/http_library.h"
 
-/** The most connections that stay open. */
+/** The maximum number of open connections. */
 enum { BZS_HTTP_CONNECTIONS_MAX = 32 };
 
 /** The sockets of the open connections, oldest first. A zeroed structure is empty. */

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Loads libmicrohttpd on demand. With its dependencies it needs more memory than an idle server.
+ * @brief Loads libmicrohttpd on demand, because with its dependencies it needs more memory than an idle
+ *        server.
  */
 #ifndef BLITZDB_SERVER_HTTP_LIBRARY_H
 #define BLITZDB_SERVER_HTTP_LIBRARY_H

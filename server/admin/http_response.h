@@ -29,7 +29,7 @@ uint64_t bzs_http_body_size(struct MHD_Connection *connection);
 enum MHD_Result bzs_http_respond(struct MHD_Connection *connection, unsigned status, const char *type,
                                  const void *data, size_t size);
 
-/** Like bzs_http_respond(), for a plain text. */
+/** Works like bzs_http_respond() for a plain-text body. */
 enum MHD_Result bzs_http_respond_text(struct MHD_Connection *connection, unsigned status, const char *line);
 
 #endif

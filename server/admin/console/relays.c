@@ -24,7 +24,7 @@ struct bzs_relays {
 
     struct bzs_job idle_job; /* This job is queued or running while any relay is open. */
 
-    /* Guarded by the mutex. The only mutex that is taken under it is that of the job pool. */
+    /* The mutex guards the fields below. Only the job pool's mutex is taken while it is held. */
     pthread_mutex_t mutex;
     size_t count;
     struct relay open[BZS_RELAYS_MAX];

@@ -18,7 +18,7 @@
 
 #include "jobs/job_pool.h"
 
-/** The most relays that can be open at a time. */
+/** The maximum number of relays that can be open at a time. */
 #define BZS_RELAYS_MAX 64
 /** The size of a token: 256 random bits in hexadecimal, and a terminating zero. */
 #define BZS_RELAY_TOKEN_SIZE 65
