@@ -32,7 +32,7 @@ struct bzs_backup {
     uint64_t reported_bytes;
 
     struct bzs_chunks *chunks;
-    char *at, *end;  /**< The unused bytes of the acquired chunk. Both are NULL if there is none. */
+    char *at, *end;  /**< The unused bytes of the acquired chunk. Both are NULL if no chunk is acquired. */
     int64_t sent_ms; /**< When the last chunk was sent, or 0. */
     uint64_t sent_bytes;
     char error[ERROR_SIZE]; /**< The error reply. It is empty unless the backup has failed. */

@@ -8,7 +8,8 @@
  * thread waits whenever the chunks have not been sent yet, so a backup holds a bounded amount of output.
  *
  * An encoder sees only committed data that is at least as recent as the request, and in a sharded cluster
- * only the keys of the slots that the group owns. Of the attachments it sees only functions and indexes.
+ * only the keys of the slots that the group owns. The only other data that it sees are the functions and the
+ * indexes.
  *
  * A failure is logged. The client receives it as an error reply if no byte has been sent yet, or if the
  * stream is framed, which means that it is sent as bulk strings. Otherwise the stream just ends early, so an

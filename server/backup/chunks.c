@@ -18,7 +18,7 @@ struct chunk {
 struct bzs_chunks {
     pthread_mutex_t mutex;
     pthread_cond_t released;
-    unsigned references; /**< One for the backup, and one for each lent chunk. The mutex guards it. */
+    unsigned references; /**< One for the backup, plus one for each chunk being sent. The mutex guards it. */
     unsigned next;       /**< The index of the next chunk to fill. The chunks are used in rotation. */
     struct chunk list[BZS_CHUNK_COUNT];
 };

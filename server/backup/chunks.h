@@ -14,7 +14,7 @@ enum { BZS_CHUNK_SIZE = 256 * 1024, BZS_CHUNK_COUNT = 4 };
 
 struct bzs_chunks;
 
-/** Returns NULL if memory ran out. */
+/** Creates the set of chunks. Returns NULL if memory ran out. */
 struct bzs_chunks *bzs_chunks_create(void);
 
 /**

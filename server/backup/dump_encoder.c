@@ -90,7 +90,7 @@ static bool is_large(const blitzdb_read_view_entry *entry, uint64_t value_size) 
     return NUMBERS_SIZE + entry->key_size + value_size > PAYLOAD_SIZE;
 }
 
-/** Writes everything of an entry except its value. */
+/** Writes the header and the key of an entry, but not its value. */
 static bool begin_entry(struct encoder *self, const blitzdb_read_view_entry *entry, uint64_t value_size) {
     if (self->payload_size + NUMBERS_SIZE + entry->key_size + value_size > PAYLOAD_SIZE && !end_block(self))
         return false;

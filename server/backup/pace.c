@@ -8,8 +8,8 @@
 enum {
     SAMPLE_MS = 20,
     /*
-     * A server counts as quiet if it runs fewer commands than this and its busiest worker is idle for at
-     * least this percentage of the time.
+     * A server counts as quiet if it runs fewer than QUIET_COMMANDS_PER_MS, and its busiest worker is idle
+     * for at least QUIET_IDLE_PERCENT of the time.
      */
     QUIET_COMMANDS_PER_MS = 2,
     QUIET_IDLE_PERCENT = 25,

@@ -26,7 +26,7 @@ struct bzs_load_sample {
 /** Decides when a thread has to pause, so that it keeps to a share of one processor. */
 struct bzs_cpu_budget {
     unsigned share_percent;
-    int64_t excess_ns; /**< The processor time for which the thread has yet to pause. */
+    int64_t excess_ns; /**< The processor time that the thread has used and not yet made up for by pausing. */
 };
 
 /** The throttling state of the thread that has called bzs_pace_init(). */

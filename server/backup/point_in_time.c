@@ -31,7 +31,7 @@ static blitzdb_read_view_info describe(blitzdb_read_view *view) {
     return info;
 }
 
-/** Waits briefly for a change of the Raft status. Returns false if the wait has to end instead. */
+/** Waits briefly for a change of the Raft status. Returns false at the deadline or during a shutdown. */
 static bool keep_waiting(struct bzs_server *server, int64_t until_ms) {
     if (server->stopping || bzs_clock_ms(BZS_LEASE_CLOCK) >= until_ms)
         return false;

@@ -1,12 +1,12 @@
 /**
  * @file
- * @brief Sends a backup as an RDB file, in the way that Redis answers SYNC.
+ * @brief Sends a backup as an RDB file, in the format in which Redis replies to SYNC.
  *
  *     `$EOF:` 40 random characters CRLF | the file | the same 40 characters
  *     `$` the size of the file CRLF | the file
  *
- * The second form needs a temporary file, because the size is known only at the end. Whatever the RDB file
- * cannot hold is recorded in it and in the server's log.
+ * The second form needs a temporary file, because the size is known only at the end. If the RDB format cannot
+ * hold some data, the omission is noted in the file and in the server's log.
  */
 #ifndef BLITZDB_SERVER_RDB_ENCODER_H
 #define BLITZDB_SERVER_RDB_ENCODER_H
