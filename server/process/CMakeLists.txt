@@ -1,4 +1,4 @@
-# Start, signals and end of the process; the server inside other programs.
+# Startup, signals and shutdown of the process, and the server that is embedded in other programs.
 target_sources(
     blitzdb_server_core
     PRIVATE pidfile.c

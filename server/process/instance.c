@@ -66,7 +66,7 @@ bool bzs_instance_wait(struct bzs_instance *instance) {
     return bzs_server_save_remaining(instance->server);
 }
 
-/** The event loops end first, because they need the syncer for their last replies. */
+/** The event loops end before the syncer, because they need it for their last replies. */
 blitzdb_status bzs_instance_close(struct bzs_instance *instance) {
     if (instance->server == NULL)
         return BLITZDB_OK;

@@ -11,7 +11,7 @@
 
 struct bzs_admin_http;
 
-/** One instance. */
+/** One running server. */
 struct bzs_instance {
     struct bzs_server *server;
     struct bzs_network network;

@@ -1,5 +1,6 @@
-# libblitzdb-serve: the objects of the server behind blitzdb/serve.h. It has to call the very libblitzdb that the program
-# calls, so there is none without the shared one. That stands first: the static one gives only what is not exported.
+# libblitzdb-serve: the server as a library, with the interface blitzdb/serve.h. It must call the same libblitzdb as the
+# host program, so it is built only with the shared libblitzdb. The shared library is linked first, so that the static
+# one supplies only the symbols that are not exported.
 get_target_property(kind blitzdb::blitzdb TYPE)
 if(NOT kind STREQUAL "SHARED_LIBRARY")
     message(STATUS "BlitzDB: no shared libraries (BUILD_SHARED_LIBS), libblitzdb-serve is off")

@@ -146,8 +146,8 @@ static blitzdb_status fail(blitzdb_error *error, blitzdb_status status, const ch
 }
 
 /**
- * Gets the handle of keyspace 0. The handle of a section is refused. It is recognized by the failure of
- * blitzdb_with_durability().
+ * Gets the handle of keyspace 0. It refuses the handle of a section, for which blitzdb_with_durability()
+ * fails.
  */
 static blitzdb_status find_first_keyspace(blitzdb *db, blitzdb **first_out) {
     blitzdb_status status = blitzdb_with_durability(db, BLITZDB_DURABILITY_DEFAULT, first_out);
