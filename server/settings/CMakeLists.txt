@@ -1,4 +1,4 @@
-# What can be set, and where it comes from.
+# The settings, and how they are read from files, options and the environment.
 target_sources(
     blitzdb_server_core
     PRIVATE password.c

@@ -128,8 +128,8 @@ static const char *misspelt_setting(const char *name) {
 }
 
 /**
- * If a variable names a secret setting followed by `_FILE`, and that setting is unset, returns the setting's
- * name. Otherwise returns NULL. Many container images read a secret from such a file. This server does not,
+ * Returns the name of a secret setting if the variable is that name followed by `_FILE` and the setting is
+ * unset. Otherwise returns NULL. Many container images read a secret from such a file. This server does not,
  * and would start without the intended password.
  */
 static const char *unread_secret(const struct bzs_config *config, const char *name) {

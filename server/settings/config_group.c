@@ -195,7 +195,10 @@ static bool is_bound(const struct bzs_config *config, const char *host) {
     return false;
 }
 
-/** Returns this server's port for members, from the list of members, from `group-port` or by default. */
+/**
+ * Returns this server's port for Raft traffic. It comes from the list of members, else from `group-port`,
+ * else from the default.
+ */
 static int find_group_port(const struct bzs_group_settings *group, const struct bzs_member_address *own) {
     char words[BZS_CONFIG_VALUE_SIZE], *rest = NULL;
     struct bzs_member_address listed;
@@ -244,7 +247,7 @@ static const char *complete_own(struct bzs_config *config, char text_out[BZS_ADD
     return bzs_group_complete_address(group, text_out, text_out);
 }
 
-/** Returns the contact that has the same address for clients, or NULL. */
+/** Returns the contact whose host and client port equal those of `address`, or NULL. */
 static const char *find_contact(const struct bzs_group_settings *group, const char *address) {
     for (unsigned i = 0; i < group->contact_count; i++)
         if (strncmp(group->contacts[i], address, strcspn(address, "@") + 1) == 0)

@@ -14,7 +14,7 @@
 #include "settings/config_place.h"
 #include "settings/endpoint.h"
 
-/** The configuration. If the server is a member of a Raft group, this also holds its address and endpoint. */
+/** The configuration being checked. For a member of a Raft group, it also holds the address and endpoint. */
 struct context {
     const struct bzs_config *config;
     bool is_member;

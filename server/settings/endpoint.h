@@ -38,7 +38,10 @@ struct bzs_endpoint {
     char preferred[BZS_HOST_SIZE];
     char ip[BZS_HOST_SIZE];       /**< `cluster-announce-ip`, or else the host of `group-address`. */
     char hostname[BZS_HOST_SIZE]; /**< `cluster-announce-hostname`, which may be empty. */
-    /** The TLS port for a TLS client, or else the plain port. If only one is open, it is that one. */
+    /**
+     * The TLS port for a TLS client, and otherwise the plain port. If only one port is open, that port is
+     * used.
+     */
     int port;
     int direct_port;                         /**< Like `port`, but at the host of `group-address`. */
     int plain_port, tls_port, sentinel_port; /**< Each is 0 if the member has no such port. */

@@ -14,7 +14,7 @@
 
 /** A parsed address. */
 struct bzs_member_address {
-    char host[254];       /**< without brackets */
+    char host[254];       /**< the host, without the brackets of an IPv6 address */
     int port, group_port; /**< 0 if omitted */
 };
 
@@ -29,7 +29,8 @@ void bzs_member_address_show(const struct bzs_member_address *address, char text
 
 /**
  * Writes the canonical form of an address that an operator gave. A missing client port is taken from `own`. A
- * missing member port is as far from the client port as it is in `own`. Returns NULL or the error.
+ * missing member port is derived from the client port, with the same offset as in `own`. Returns NULL or the
+ * error.
  */
 const char *bzs_member_address_complete(const char *text, const char *own,
                                         char text_out[BZS_ADDRESS_TEXT_SIZE]);
