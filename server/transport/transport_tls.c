@@ -32,7 +32,7 @@ void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tl
 #include "base/input.h"
 #include "transport/tls/library.h"
 
-/* RFC 5246, 6.2: a record begins with its type, two bytes of version and two of length. */
+/* A record header has a type byte, two version bytes and two length bytes (RFC 5246, 6.2). */
 enum { HEAD_SIZE = 5, RECORD_SIZE_MAX = HEAD_SIZE + 16384 + 2048, ALERT_TYPE = 21, HANDSHAKE_TYPE = 22 };
 enum { ENCRYPTED_MAX = 64 * 1024 }; /* The maximum number of plaintext bytes that are encrypted at a time. */
 
@@ -48,7 +48,7 @@ struct channel {
     struct bzs_tls_peer peer;
     struct iovec record; /**< The part of the current record that GnuTLS has not read yet. */
     struct bzs_input fragment, unsent;
-    /** The plaintext size of `unsent`. These bytes count as sent once `unsent` is empty. */
+    /** The size of the plaintext that `unsent` holds encrypted. It counts as sent once `unsent` is empty. */
     size_t encrypted;
     /** The original socket. It differs from the stream's `fd` once that socket has been handed over. */
     int fd;

@@ -32,7 +32,7 @@ static void convert_utf16(gnutls_datum_t *bytes) {
     bytes->size = size;
 }
 
-/** Returns NULL, or why the file cannot be read. */
+/** Reads a file and detects its format. Returns NULL, or the reason why the file cannot be read. */
 static const char *file_open(struct file *file, const char *path) {
     errno = 0;
     int code = bzs_gnutls.load_file(path, &file->bytes);

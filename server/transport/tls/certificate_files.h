@@ -32,7 +32,7 @@ enum bzs_key_pair_result {
 enum bzs_key_pair_result bzs_key_pair_load(gnutls_certificate_credentials_t credentials,
                                            const struct bzs_key_pair_files *files, const char **why_out);
 
-/** Adds the certificates in a file to the trusted authorities. Returns NULL, or why it failed. */
+/** Adds the certificates in a file to the trusted authorities. Returns NULL, or the reason for a failure. */
 const char *bzs_authorities_load(gnutls_certificate_credentials_t credentials, const char *path);
 
 #endif

@@ -59,7 +59,8 @@ static bool allows_purpose(gnutls_x509_crt_t certificate, const char *purpose) {
 }
 
 /**
- * Records the key type and expiry of the server's certificate. Returns NULL, or why handshakes would fail.
+ * Records the key type and expiry of the server's certificate. Returns NULL, or the reason why handshakes
+ * would fail.
  */
 static const char *examine(struct bzs_credentials *credentials, gnutls_x509_crt_t own, bool secures_group) {
     unsigned bits = 0, usage = 0;

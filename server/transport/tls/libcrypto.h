@@ -44,7 +44,7 @@ struct bzs_libcrypto {
     BZS_LIBCRYPTO_NAMES(BZS_LIBCRYPTO_MEMBER)
 };
 
-/** Filled in once the library is loaded. */
+/** This table is valid after the library has been loaded. */
 extern struct bzs_libcrypto bzs_libcrypto;
 
 /** Loads the library for the rest of the process. Returns false if the machine does not have it. */

@@ -106,7 +106,7 @@ struct bzs_gnutls {
     BZS_GNUTLS_NAMES(BZS_GNUTLS_MEMBER)
 };
 
-/** Filled in once the library is loaded. */
+/** This table is valid after the library has been loaded. */
 extern struct bzs_gnutls bzs_gnutls;
 
 /** Loads the library for the rest of the process. Returns NULL or the error. */

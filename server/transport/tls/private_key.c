@@ -104,7 +104,7 @@ static int decode_by_gnutls(const struct bzs_encoded_key *encoded, gnutls_x509_p
     without_password.password = NULL;
     int code = attempt(import_directly, encoded, key_out);
     if (code < 0 && encoded->password != NULL && attempt(import_directly, &without_password, key_out) >= 0)
-        return 0; /* The key was not encrypted. Given a password, GnuTLS assumes that a key in DER is. */
+        return 0; /* The key is not encrypted. Given a password, GnuTLS tries to decrypt any DER key. */
     if (code >= 0)
         return code;
     int second = attempt(import_with_certificate, encoded, key_out);

@@ -6,7 +6,7 @@
 enum {
     BUCKETS_MAX = 1024 * 1024,
     SESSION_SIZE_MAX = 16 * 1024,     /* A cached session includes the client's certificates. */
-    TIMEOUT_MAX_S = 7 * 24 * 60 * 60, /* RFC 8446, 4.6.1 */
+    TIMEOUT_MAX_S = 7 * 24 * 60 * 60, /* This is the limit in RFC 8446, 4.6.1. */
 };
 
 struct cached {

@@ -1,7 +1,7 @@
 /**
  * @file
  * @brief TLS session resumption: the key for session tickets, and a session cache for TLS 1.2 clients that do
- * not support tickets. Any thread may call it.
+ * not support tickets. Any thread may call these functions.
  */
 #ifndef BLITZDB_SERVER_TLS_RESUMPTION_H
 #define BLITZDB_SERVER_TLS_RESUMPTION_H
