@@ -28,7 +28,7 @@
 
 struct bzs_call;
 
-/** Runs one command and writes exactly one reply. */
+/** Runs one command and writes its reply, unless it suspends the session. */
 typedef void (*bzs_handler)(struct bzs_call *call);
 
 /** The flags that COMMAND INFO shows, with their names in Redis. */
@@ -82,7 +82,7 @@ enum bzs_command_traits {
     BZS_FOR_SUBSCRIBERS = 1 << 8,
     /** The command does not use up a preceding CLIENT CACHING, which then applies to the next command. */
     BZS_KEEPS_CACHING = 1 << 9,
-    /** The command is not a write, but it is refused like a write while failed snapshots stop all writes. */
+    /** The command is not a write, but it is refused too while writes are stopped after a failed snapshot. */
     BZS_STOPS_WITH_WRITES = 1 << 10,
     BZS_PRIVATE = 1 << 11,            /**< The command's arguments may be passwords, and are never shown. */
     BZS_PRIVATE_AFTER_AUTH = 1 << 12, /**< MONITOR hides the two arguments after the word AUTH. */
@@ -92,7 +92,7 @@ enum bzs_command_traits {
     BZS_ADMINISTERS = 1 << 14,
     /** The command ends the process or moves files, so an embedded server refuses it. */
     BZS_FOR_OWNER = 1 << 15,
-    /** The command needs read and write access to its keys, although their Redis flags say less. */
+    /** The command needs read and write access to its keys, although their Redis flags require less. */
     BZS_READS_AND_WRITES_KEYS = 1 << 16,
     BZS_SEES_DATA = 1 << 17, /**< The command reads the database, although its flags do not say so. */
     /** The command uses the keys of an index. This is derived from its family. */
@@ -124,11 +124,12 @@ enum bzs_command_traits {
      */
     BZS_LOGS_RESULT = 1 << 29,
     /**
-     * The command adds no data that a blocked client could be waiting for, and deletes no stream. So no
-     * blocked clients are checked after it.
+     * The command adds no data that a blocked client could be waiting for, and deletes no stream, so blocked
+     * clients are not checked after it.
      */
     BZS_WAKES_NO_CLIENT = 1 << 20,
-    /* These traits matter if a Raft group replicates its users and scripts (session/shared/group_users.h). */
+    /* The command changes users. This and the next three traits matter if a Raft group replicates its users
+     * and scripts (session/shared/group_users.h). */
     BZS_CHANGES_USERS = 1 << 21,
     /** Every second argument names a setting, and one of them may be `requirepass`. */
     BZS_CHANGES_SETTINGS = 1 << 22,
@@ -286,8 +287,8 @@ const char *bzs_declaration_family_name(enum bzs_command_family family);
 /** Overwrites arguments that may be passwords, which would otherwise stay in the server's input buffer. */
 void bzs_command_wipe(const struct bzs_command *command, const struct bzs_slice *argv, size_t argc);
 
-/** Writes a command's name in upper case, without the name of the subcommand. */
 enum { BZS_NAME_SHOWN_SIZE = 64 };
+/** Writes a command's name in upper case, without the name of the subcommand. */
 void bzs_command_upper_name(const struct bzs_command *command, char name_out[BZS_NAME_SHOWN_SIZE]);
 
 /** Returns how many bytes of an argument an error reply shows, as the precision for "%.*s". */

@@ -22,7 +22,7 @@ struct slot {
     const char *name;                  /**< The declared name, or the name from rename-command. */
     uint64_t word;                     /**< The packed name; see word_of(). */
     uint32_t size;                     /**< The length of the name. */
-    /** `word` and `size` identify the name without a string comparison. */
+    /** If true, `word` and `size` identify the name without a string comparison. */
     bool is_exact;
 };
 

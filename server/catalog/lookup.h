@@ -24,8 +24,8 @@ static inline const struct bzs_command *bzs_command_of_call(const struct bzs_sli
     return has_child ? bzs_command_find_child(command, argv[1]) : command;
 }
 
-/** All declarations. A command with subcommands is followed by them and by a nameless row. */
 enum { BZS_COMMAND_ROWS_MAX = 2048 };
+/** All declarations. A command with subcommands is followed by them and by a nameless row. */
 extern struct bzs_command bzs_command_rows[BZS_COMMAND_ROWS_MAX];
 
 /** Returns the number of rows in use. */
