@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Marks the scan cursors of a group member, so that another member does not continue from them.
+ * @brief Tags the scan cursors of a member of a Raft group, so that another member does not continue from
+ *        them.
  *
  * Every process has its own hash order. A scan that went on from the same position after a failover or a slot
  * migration would miss elements, so it restarts instead. The cursor counts the restarts, because a client

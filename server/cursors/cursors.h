@@ -2,8 +2,8 @@
  * @file
  * @brief The cursors of FT.AGGREGATE: results that a client fetches in batches, over any connection.
  *
- * A cursor stores its rows as encoded bytes, so it holds nothing of the database. Any thread may call these
- * functions. A thread that has acquired a cursor has exclusive use of it and needs no lock.
+ * A cursor stores its rows as encoded bytes, so it does not refer to the database's memory. Any thread may
+ * call these functions. A thread that has acquired a cursor has exclusive use of it and needs no lock.
  */
 #ifndef BLITZDB_SERVER_CURSORS_H
 #define BLITZDB_SERVER_CURSORS_H
@@ -30,7 +30,7 @@ struct bzs_cursor {
     uint64_t owner; /**< The owner that may acquire the cursor, and against whose limit the cursor counts. */
     /** A second owner id that may acquire the cursor, for use after an index alias has moved. */
     uint64_t alias_owner;
-    uint64_t total;      /**< The total number of results, which each batch reports first. */
+    uint64_t total;      /**< The total number of results, which is the first item of each batch. */
     uint64_t rows_left;  /**< the number of rows in `rest` */
     uint64_t batch_rows; /**< the number of rows in a batch */
     uint64_t idle_ms;    /**< The cursor expires after this much idle time. */
