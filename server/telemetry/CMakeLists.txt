@@ -1,4 +1,4 @@
-# What is remembered about commands and events, and what the operator is told.
+# Log messages, counters, the slow log and latency events.
 target_sources(
     blitzdb_server_core
     PRIVATE json.c

@@ -13,7 +13,7 @@
     X(iterations)   /* event loop iterations; the watchdog checks that they advance */                       \
     X(iteration_ns) /* the time that iterations took, without the wait for events */                         \
     X(command_ns)   /* the part of that time that commands took */                                           \
-    X(commands)     /* the load: also counts commands that are only queued, rejected or forwarded */         \
+    X(commands)     /* the load, including commands that are only queued, rejected or forwarded */           \
     X(executed)     /* the commands that have run */                                                         \
     X(hits)         /* keys found by reading commands */                                                     \
     X(misses)       /* keys not found */                                                                     \
@@ -37,7 +37,7 @@ static inline void bzs_counter_add(_Atomic uint64_t *counter, uint64_t amount) {
     atomic_store_explicit(counter, value + amount, memory_order_relaxed);
 }
 
-/** Sums over all workers; see struct bzs_counters. */
+/** The sums of the counters of all workers; see bzs_counters. */
 struct bzs_totals {
     BZS_COUNTERS(BZS_PLAIN_COUNTER)
 };
