@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Little-endian integers at unaligned addresses. A function that writes returns the end of the number.
+ * @brief Reads and writes little-endian integers at unaligned addresses. A function that writes returns the
+ *        address after the number.
  */
 #ifndef BLITZDB_SERVER_BYTE_ORDER_H
 #define BLITZDB_SERVER_BYTE_ORDER_H

@@ -29,7 +29,7 @@ struct bzs_deadlines {
 
 void bzs_deadlines_init(struct bzs_deadlines *deadlines);
 
-/** Moves a link into the heap. A deadline of INT64_MAX never comes. */
+/** Moves a link into the heap. A link with the deadline INT64_MAX is never due. */
 void bzs_deadlines_add(struct bzs_deadlines *deadlines, struct bzs_link *link, int64_t until_ms,
                        int64_t now_ms);
 

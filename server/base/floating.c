@@ -67,7 +67,7 @@ struct decimal {
 
 enum { POWER_FIRST = -300, POWER_STEP = 8 };
 
-/** The leading 64 bits, rounded, of 10^-300, 10^-292, ... 10^324. */
+/** The leading 64 bits, rounded, of the powers 10^-300, 10^-292, ... 10^324. */
 static const uint64_t powers[] = {
     0xab70fe17c79ac6ca, 0xff77b1fcbebcdc4f, 0xbe5691ef416bd60c, 0x8dd01fad907ffc3c, 0xd3515c2831559a83,
     0x9d71ac8fada6c9b5, 0xea9c227723ee8bcb, 0xaecc49914078536d, 0x823c12795db6ce57, 0xc21094364dfb5637,

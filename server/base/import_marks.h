@@ -3,8 +3,8 @@
  * @brief Marks a database that holds only part of an import.
  *
  * A server uses attachments, which its Raft group replicates. A tool that writes to a directory creates the
- * file `import-partial` instead, because an attachment would raise the format of a directory that an older
- * program reads.
+ * file `import-partial` instead, because an attachment would raise the directory's format version, so that an
+ * older program could no longer read it.
  */
 #ifndef BZS_IMPORT_MARKS_H
 #define BZS_IMPORT_MARKS_H

@@ -3,8 +3,8 @@
  * @brief Finds the characters that make a line of text mean something other than what its author sees.
  *
  * Word processors, web pages and chat programs replace spaces, quotes and dashes with similar characters and
- * insert invisible ones. Outside of straight quotes such a character is refused. A byte that is not valid
- * UTF-8 is interpreted as a character of Windows-1252. The functions are pure.
+ * insert invisible ones. Such a character is refused unless it is inside straight quotes. A byte that is not
+ * valid UTF-8 is interpreted as a character of Windows-1252. The functions are pure.
  */
 #ifndef BLITZDB_SERVER_LINE_CHECK_H
 #define BLITZDB_SERVER_LINE_CHECK_H

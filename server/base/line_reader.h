@@ -18,7 +18,7 @@
 /** Reads up to `size` bytes into `buffer`. Returns their number, 0 at the end, or -1 after a failure. */
 typedef ssize_t bzs_line_source(void *user, char *buffer, size_t size);
 
-/** The state of a reader. Callers may read all of it. */
+/** The state of a reader. Callers may read all its fields. */
 struct bzs_line_reader {
     enum bzs_line_syntax syntax;
     char *unread; /**< the bytes that have arrived but have not been returned */

@@ -28,7 +28,10 @@ void bzs_spare_buffers_age(void) {
     attached->old_count = attached->count;
 }
 
-/** Takes the smallest spare of `capacity` to `most` bytes. The result's `data` is NULL if there is none. */
+/**
+ * Takes the smallest spare whose size is between `capacity` and `most`. The result's `data` is NULL if there
+ * is none.
+ */
 static struct bzs_buffer take_spare(size_t capacity, size_t most) {
     struct bzs_spare_buffers *spares = attached;
     unsigned best = BZS_SPARE_BUFFERS_MAX;
