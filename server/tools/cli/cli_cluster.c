@@ -19,7 +19,7 @@ enum { NODE_ID_DIGITS = 40, DETAIL_SIZE = 64 };
 struct task {
     struct bzt_group_client group_client;
     struct progress_line progress;
-    const char *given;                    /**< the address among the operands, or NULL */
+    const char *given;                    /**< the address that the user has given, or NULL */
     char address[BZT_ENDPOINT_NAME_SIZE]; /**< the same address as the group lists it */
     uint64_t first, last;                 /**< the slots that are still to move */
 };
@@ -55,8 +55,8 @@ static const struct bzt_member *find_member(const struct task *task) {
 }
 
 /**
- * Looks up a node of the cluster. This fails with version 0.1.1, which needs no lookup, because its endpoints
- * are the member addresses.
+ * Looks up a node of the cluster. The lookup fails with version 0.1.1, but is not needed there, because that
+ * version's endpoints are the member addresses.
  */
 static bool find_addresses(struct task *task, const char *name, struct bzt_node_addresses *node_out) {
     struct bzt_reply *list =
@@ -70,12 +70,14 @@ static bool find_addresses(struct task *task, const char *name, struct bzt_node_
 /* ---- Members ---- */
 
 /**
- * Asks a member for its own view, because its leader cannot know that it has just stopped, is still loading
- * or has a full disk. If the member does not answer, the view is empty and the result is false.
+ * Asks a member for its own view of the group, because the leader cannot know that the member has just
+ * stopped, is still loading or has a full disk. If the member does not reply, this returns false and an empty
+ * view.
  */
 static bool ask_member(const struct bzt_group_client *group_client, const struct bzt_member *member,
                        struct bzt_group *view_out) {
-    struct bzt_endpoint endpoint = *group_client->endpoint; /* The copy borrows everything but the address. */
+    /* The copy borrows all strings except the host and the port. */
+    struct bzt_endpoint endpoint = *group_client->endpoint;
     endpoint.host = strdup(endpoint.host);
     endpoint.port = endpoint.socket = NULL;
     struct bzt_group_client direct = {
@@ -90,7 +92,7 @@ static bool ask_member(const struct bzt_group_client *group_client, const struct
     return has_answer;
 }
 
-/** Returns the state of a member, from the leader's view of the group and the member's own. */
+/** Returns the state of a member, from the leader's view of the group and the member's own view. */
 static const char *state_of(const struct bzt_group *group, const struct bzt_member *member,
                             const struct bzt_group *own) {
     if (strcmp(own->state, "waiting") != 0 && strcmp(own->id, group->id) != 0)
@@ -200,7 +202,7 @@ static bool status(struct task *task) {
                                            unhealthy, task->group_client.group.count);
 }
 
-/** Returns true if a member has caught up and still answers the leader. */
+/** Returns true if a member has caught up and still replies to the leader. */
 static bool has_joined(const struct bzt_group *group, const struct bzt_member *member) {
     if (member->silent_ms > group->lag_max_ms)
         return false;
@@ -208,8 +210,10 @@ static bool has_joined(const struct bzt_group *group, const struct bzt_member *m
                                                 : strcmp(member->role, "joining") != 0;
 }
 
-/** Returns false, with an error, if a new member says that it cannot store the data. An earlier failure does
- * not count while the member is trying again. */
+/**
+ * Returns false, with an error, if a new member reports that it cannot store the data. An earlier failure
+ * does not count while the member is trying again.
+ */
 static bool check_storage(struct task *task, const struct bzt_member *member) {
     struct bzt_group own;
     return !ask_member(&task->group_client, member, &own) ||

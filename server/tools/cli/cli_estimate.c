@@ -60,7 +60,7 @@ static bool ask_types(struct estimate *estimate, const struct bzt_reply *keys,
     return true;
 }
 
-/** Clears the type of each key whose value is too large. */
+/** Asks for the size of each value, and sets `found` to NULL for the keys whose value is too large. */
 static bool ask_sizes(struct estimate *estimate, const struct bzt_reply *keys,
                       const struct sampled_type *found[]) {
     for (size_t i = 0; i < keys->count; i++)

@@ -11,8 +11,8 @@
 #include "bzt_reply.h"
 
 /**
- * Writes bytes in at most `width_max` terminal columns, and returns how many they take. A byte that the
- * locale cannot print becomes \xNN. If `out` is NULL, it only measures.
+ * Writes bytes in at most `width_max` terminal columns, and returns the number of columns used. A byte that
+ * the locale cannot print becomes \xNN. If `out` is NULL, nothing is written.
  */
 int cli_table_cell(FILE *out, struct bzs_slice text, int width_max);
 

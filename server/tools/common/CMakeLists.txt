@@ -1,4 +1,4 @@
-# What several tools share: where a server is, the connection to it and its replies, and how long work is shown.
+# The code that several tools share: the address of a server, the connection to it, its replies, and the progress line.
 add_library(
     blitzdb_tools_common STATIC
     bzt_error.c

@@ -38,10 +38,10 @@ struct bzt_group {
  */
 struct bzt_group_client {
     struct bzt_endpoint *endpoint; /**< points at the current member */
-    struct bzt_client *client;     /**< NULL: not connected */
+    struct bzt_client *client;     /**< NULL while there is no connection */
     struct bzt_group group;        /**< the most recent view of the group */
     struct bzt_error error;        /**< why a call returned false or NULL */
-    struct bzt_addresses target;   /**< the current member; empty while at the first server */
+    struct bzt_addresses target;   /**< the current member; empty until a member has been selected */
     bool goes_direct;              /**< the members' own hosts are tried before their announced endpoints */
 };
 
@@ -60,7 +60,8 @@ struct bzt_reply *bzt_group_client_call(struct bzt_group_client *self, const cha
 
 /**
  * Refreshes `group`. If the group has other members, a short timeout applies, in case this member hangs. If
- * the member does not answer at one of its two addresses, or another server does, the other address is tried.
+ * the member does not reply at one of its two addresses, or another server replies there, the other address
+ * is tried.
  */
 bool bzt_group_client_refresh(struct bzt_group_client *self);
 

@@ -33,7 +33,7 @@ struct bzt_line bzt_line_read(const char *line, size_t size) {
             return wrong;
         found.count = found.count * 10 + (uint64_t)(line[i] - '0');
     }
-    if (kind == '=' && found.count < 4) /* "txt:" */
+    if (kind == '=' && found.count < 4) /* A verbatim string begins with a format such as "txt:". */
         return wrong;
     if (kind == '%' || kind == '|')
         found.count *= 2;

@@ -17,10 +17,10 @@
 
 #include "bzt_reply.h"
 
-/** What follows a line. */
+/** Says what follows the first line of a reply. */
 enum bzt_line_form {
-    BZT_LINE_WRONG, /**< not RESP */
-    BZT_LINE_WHOLE, /**< nothing: the reply is complete */
+    BZT_LINE_WRONG, /**< The line is not valid RESP. */
+    BZT_LINE_WHOLE, /**< Nothing follows, because the reply is complete. */
     BZT_LINE_BYTES,
     BZT_LINE_ELEMENTS,
 };

@@ -7,7 +7,7 @@
 
 #include "bzt_addresses.h"
 
-/** Number of slots. */
+/** The number of hash slots in a cluster. */
 enum { BZT_SLOTS = 16384 };
 
 /** One line of the reply. */
@@ -29,7 +29,7 @@ bool bzt_nodes_next(const char **rest, struct bzt_node *node_out);
 bool bzt_nodes_next_range(const char **ranges, uint64_t *first_out, uint64_t *last_out);
 /** Finds a node by its id, or by its endpoint. */
 bool bzt_nodes_find(const char *nodes, const char *name, struct bzt_node *node_out);
-/** Finds the leader that has a slot, and the last slot of that range. */
+/** Finds the leader that owns a slot, and the last slot of the range that contains it. */
 bool bzt_nodes_owner(const char *nodes, uint64_t slot, struct bzt_node *node_out, uint64_t *last_out);
 
 /** A line of the reply to CLUSTER ADDRESSES. */

@@ -23,10 +23,10 @@
 enum bzt_option_kind {
     BZT_OPTION_FLAG,    /**< no value; sets a bool to true */
     BZT_OPTION_CHOICE,  /**< no value; sets an enumeration to `least` */
-    BZT_OPTION_TEXT,    /**< const char *: the argument itself */
+    BZT_OPTION_TEXT,    /**< a const char * that points to the argument */
     BZT_OPTION_ONCE,    /**< like TEXT, but the target starts as NULL and a repetition is refused */
-    BZT_OPTION_NUMBER,  /**< uint64_t, from `least` to `most` */
-    BZT_OPTION_SECONDS, /**< double, from `least` to `most` milliseconds */
+    BZT_OPTION_NUMBER,  /**< a uint64_t from `least` to `most` */
+    BZT_OPTION_SECONDS, /**< a double in seconds; `least` and `most` are in milliseconds */
     BZT_OPTION_WORD,    /**< an enumeration: the index of the word in `words` */
 };
 
@@ -52,7 +52,7 @@ enum bzt_option {
     BZT_OPTION_WRONG, /**< The option is in the table, but is used wrongly; see the error. */
 };
 
-/** Takes the argument at the index, with its value, if it is in the table. */
+/** Parses the argument at the current index, together with its value, if the option is in the table. */
 enum bzt_option bzt_options_take(const struct bzt_option_row rows[], size_t count,
                                  struct bzt_arguments *arguments, struct bzt_error *error);
 

@@ -31,7 +31,7 @@ struct bzt_tls {
     bool has_unsent; /**< GnuTLS holds a record that the socket has not accepted yet */
 };
 
-/* -- The context ---------------------------------------------------------------------------------- */
+/* ---- The context ---- */
 
 /** Returns why a file cannot be read, which GnuTLS does not report. */
 static const char *file_reason(const char *path, int result) {
@@ -140,7 +140,7 @@ void bzt_tls_context_destroy(struct bzt_tls_context *context) {
     free(context);
 }
 
-/* -- A connection --------------------------------------------------------------------------------- */
+/* ---- A connection ---- */
 
 static bool is_address(const char *name) {
     struct in6_addr address;
@@ -248,7 +248,7 @@ short bzt_tls_handshake(struct bzt_tls *tls, struct bzt_error *error) {
         explain_distrust(tls, error);
     else
         explain_refusal(tls, result, error);
-    (void)gnutls_alert_send_appropriate(tls->session, result); /* for the server's log */
+    (void)gnutls_alert_send_appropriate(tls->session, result); /* The alert lets the server log the reason. */
     return -1;
 }
 

@@ -21,10 +21,10 @@ struct bzt_tls_settings {
     const char *cert_file, *key_file;
     const char *server_name; /**< the name to request and verify instead of the host */
     bool is_on;
-    bool is_insecure; /**< nothing is verified */
+    bool is_insecure; /**< the server's certificate is not verified */
 };
 
-/** This advice ends the error message if a server replies to a handshake with anything but TLS. */
+/** This advice is appended to the error message if a server's reply to a handshake is not TLS. */
 #define BZT_TLS_PORT_ADVICE "; is this its tls-port? A plain port takes redis:// and no option of TLS"
 
 struct bzt_tls_context;
@@ -62,7 +62,7 @@ ssize_t bzt_tls_send(struct bzt_tls *tls, const void *data, size_t size);
  * see it.
  */
 ssize_t bzt_tls_receive(struct bzt_tls *tls, void *data, size_t size);
-/** Tells the server that no more will be sent, if that is possible at once. */
+/** Sends the alert close_notify, if that is possible without waiting. */
 void bzt_tls_end_sending(struct bzt_tls *tls);
 
 /**

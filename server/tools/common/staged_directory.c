@@ -94,7 +94,8 @@ static int acquire(struct staging *staging) {
         return errno;
     if (!is_new && (status.st_uid != geteuid() || is_same_file(&status, staging->source)))
         return EEXIST;
-    /* Some file systems cannot lock a directory. Another run may have published it since it was opened. */
+    /* A file system that cannot lock a directory is tolerated. The path is checked again, because another run
+     * may have renamed the directory since it was opened. */
     if ((flock(staging->fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) ||
         !is_same_file(&status, staging->path))
         return EWOULDBLOCK;
@@ -111,7 +112,10 @@ static int move_data_file(void *staging, const char *name) {
     return strcmp(name, "LOCK") == 0 || strcmp(name, "MANIFEST") == 0 ? 0 : move_file(staging, name);
 }
 
-/** Moves the MANIFEST last, because a server refuses data files without it. */
+/**
+ * Moves the staged files into the output directory. The MANIFEST is moved last, because a server refuses data
+ * files without it.
+ */
 static int move_files_up(struct staging *staging) {
     const blitzdb_env *env = staging->env;
     blitzdb_file *lock;

@@ -39,7 +39,7 @@ static const struct foreign {
     {"TS.CREATERULE TS.DELETERULE", 1, 2, 1},
     {"FT.SUGADD FT.SUGDEL", 1, 1, 1},
     {"FT.ADD FT.SAFEADD FT.DEL", 2, 2, 1},
-    /* XCFGSET and XIDMPRECORD only change what a stream remembers of its producers, which no import keeps. */
+    /* XCFGSET and XIDMPRECORD only change a stream's record of its producers, which is not imported. */
     {"FT _FT SEARCH XCFGSET XIDMPRECORD TRIMSLOTS SFLUSH", 0, 0, 0},
     {"JSON TS BF CF CMS TOPK TDIGEST VADD VREM VSETATTR INCREX XNACK", 1, 1, 1},
     {"ARDEL ARDELRANGE ARINSERT ARMSET ARRING ARSEEK ARSET", 1, 1, 1},

@@ -23,15 +23,15 @@ struct bzx_entry {
     size_t key_size;
     const void *value;
     size_t value_size;
-    int64_t expire_at_ms; /**< Unix time in milliseconds, 0: never */
+    int64_t expire_at_ms; /**< Unix time in milliseconds, or 0 if the key never expires */
     unsigned keyspace;
     uint32_t type; /**< ::blitzdb_type */
 };
 
 /** The keys that the user has selected. Libraries are transferred only if all keys are. */
 struct bzx_choice {
-    int keyspace;        /**< negative: all */
-    const char *pattern; /**< NULL: all */
+    int keyspace;        /**< a negative number selects all keyspaces */
+    const char *pattern; /**< NULL selects all keys */
 };
 
 bool bzx_choice_has(struct bzx_choice choice, const struct bzx_entry *entry);

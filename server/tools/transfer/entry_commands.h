@@ -14,7 +14,7 @@
 /** The limit on the words of a command. Only XADD may exceed it. */
 enum { BZX_COMMAND_WORDS_MAX = 512 };
 
-/** Receives a command, whose first word is a static text. Returning false stops the work. */
+/** Receives one command, whose first word is zero-terminated. Returning false stops the generation. */
 typedef bool (*bzx_command_fn)(void *user, const struct bzs_slice words[], size_t count);
 
 /**

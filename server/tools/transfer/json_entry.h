@@ -9,7 +9,10 @@
 #include "entry.h"
 #include "failure.h"
 
-/** Fails unless the text is a valid document, and then names the key and the position of the error. */
+/**
+ * Returns true if the text is a valid document. Otherwise the failure names the key and the position of the
+ * error.
+ */
 bool bzx_document_check(const struct bzx_entry *entry, struct bzx_failure *failure);
 
 /** Loads the document into a new value of a database. Returns ::BLITZDB_CORRUPT if the text is invalid. */

@@ -18,7 +18,7 @@
 
 enum level { OUTSIDE, IN_ENTRY, IN_ELEMENTS, IN_ELEMENT, IN_FIELDS, IN_FIELD };
 
-/* The members that an object may have, each once; combined with `|`. */
+/* The JSON members that an object may have, as flags. Each may occur only once. */
 enum member { NAME = 1, VALUE = 2, EXPIRY = 4, SCORE = 8, KEYSPACE = 16 };
 
 /* An entry or an element that is being read. */
@@ -30,10 +30,12 @@ struct object {
     uint32_t type; /* the ::blitzdb_type of the object's VALUE member */
 };
 
-/* The members that the parts of a stream have: ids, bytes, numbers, and the fields of an entry. */
+/* The JSON members that a part of a stream may have: ids, byte strings, numbers, and the fields of an
+ * entry. */
 enum { ID, LAST_ID, REMOVED_ID, GROUP, CONSUMER, ADDED, READ, SEEN, ACTIVE, DELIVERED, DELIVERIES, FIELDS };
 
-/* A stream that is being read. The members belong to the current part, except GROUP, which carries over. */
+/* A stream that is being read. `of` has the JSON members of the current part. Only GROUP is kept from one
+ * part to the next. */
 struct stream {
     blitzdb *handle;
     unsigned seen;
@@ -48,7 +50,7 @@ struct stream {
 struct decoder {
     const char *line;
     struct bzx_packing *elements;
-    char *reason; /* It has BZX_JSON_REASON_SIZE bytes, and says what is wrong. */
+    char *reason; /* The error message, in a buffer of BZX_JSON_REASON_SIZE bytes. */
     enum level level;
     struct bzs_slice names[3]; /* the current member of each open object */
     bool is_empty;             /* The innermost array or object has no child yet. */
@@ -173,7 +175,7 @@ static struct label label_of(const struct object *object, struct bzs_slice text)
 
 /* ---- Streams ---- */
 
-/* Accepts only the form that bzx_stream_id_text() writes. */
+/* Parses a stream id. It accepts only the form that bzx_stream_id_text() writes. */
 static bool parse_id(struct bzs_slice text, blitzdb_stream_id *id_out) {
     char again[BZX_STREAM_ID_SIZE];
     uint64_t *part = &id_out->ms;

@@ -90,7 +90,7 @@ void bzx_rdb_reader_deinit(struct bzx_rdb_reader *reader) {
     bzx_byte_buffer_deinit(&reader->value.bytes);
 }
 
-/* The source: a reader with its file. */
+/* The source, which consists of a reader and its file. */
 struct rdb_source {
     struct bzx_source source;
     struct bzx_file_in in;
@@ -146,8 +146,8 @@ static void close_source(struct bzx_source *source) {
 }
 
 /*
- * Validates the whole file first. Bytes other than commands may follow it, because `redis-cli --rdb -` leaves
- * the end mark of its transfer there.
+ * Validates the whole file before any entry is returned. Bytes other than commands may follow the RDB,
+ * because `redis-cli --rdb -` leaves the end mark of its transfer there.
  */
 static bool check_first(struct rdb_source *self, struct bzx_failure *failure) {
     struct bzx_rdb_reader *reader = &self->reader;

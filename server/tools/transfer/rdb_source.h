@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief A source that reads a dump.rdb of Redis or Valkey. Arrays and the data of modules other than JSON
- * are skipped and counted.
+ * @brief A source that reads a dump.rdb of Redis or Valkey. Keys of Redis's array type and the data of
+ * modules other than JSON are skipped and counted.
  */
 #ifndef BLITZDB_TRANSFER_RDB_SOURCE_H
 #define BLITZDB_TRANSFER_RDB_SOURCE_H

@@ -117,8 +117,8 @@ static void warn_of_version(const char *info, const char *name) {
             name, is_valkey ? "Valkey" : "Redis", release / 100, release % 100);
 }
 
-/* Valkey's scripting engine is a module that stores no keys, and the keys of the JSON modules are supported.
- */
+/* Warns of modules whose keys cannot be imported. Valkey's scripting engine is a module that stores no keys,
+ * and the keys of the JSON modules are supported. */
 static void warn_of_modules(const char *info, const char *name) {
     char module[64];
     bool has_any = false;

@@ -15,7 +15,7 @@ struct bzx_source_stats {
     unsigned possible_keyspace; /**< the highest keyspace that may have keys which match the pattern */
     bool is_estimate;           /**< the figures come from a server's INFO, and not from the entries */
     bool is_quiet;              /**< set by the caller: notices about versions and modules are not printed */
-    bool has_unique_keys;       /**< set by the caller: no key comes twice, which makes the scan faster */
+    bool has_unique_keys;       /**< set by the caller: no key occurs twice, which makes the scan faster */
     uint64_t keys;
     uint64_t min_bytes;       /**< no server can store the keys in less memory than this */
     uint64_t estimated_bytes; /**< an estimate of the memory that the keys need */

@@ -10,7 +10,8 @@ struct writer {
     bool has_failed;
 };
 
-/* Records a failure, and returns what a callback of the library must return. */
+/* Records a failure unless `is_done`. Returns nonzero after any failure, which stops the library's
+ * iteration. */
 static int note(struct writer *writer, bool is_done) {
     return writer->has_failed |= !is_done;
 }

@@ -11,7 +11,7 @@
 
 #include "base/varint.h"
 
-/** A read past the end sets `failed`, and all later reads return 0 or NULL. */
+/** The cursor. A read past the end sets `failed`, and all later reads return 0 or NULL. */
 struct bzx_cursor {
     const uint8_t *at;
     size_t left;
@@ -29,7 +29,7 @@ static inline const uint8_t *bzx_cursor_bytes(struct bzx_cursor *cursor, uint64_
     return bytes;
 }
 
-/** Fails for a number of more than 64 bits. */
+/** Reads a varint. A number of more than 64 bits sets `failed`. */
 static inline uint64_t bzx_cursor_varint(struct bzx_cursor *cursor) {
     uint64_t number = 0;
     for (unsigned shift = 0;; shift += 7) {

@@ -20,7 +20,7 @@ struct bzx_dump_stream {
     uint8_t slots[BLITZDB_SLOTS / 8];
 };
 
-/** How the server has answered the request. */
+/** The result of the request for a dump. */
 enum bzx_dump_answer {
     BZX_DUMP_BEGUN,
     BZX_DUMP_REFUSED, /**< The command is unknown or not permitted. The client is still usable. */
@@ -35,7 +35,7 @@ bool bzx_dump_stream_request(struct bzx_dump_stream *stream, struct bzx_choice c
 /** Reads up to the first entry. The failure is filled unless the result is ::BZX_DUMP_BEGUN. */
 enum bzx_dump_answer bzx_dump_stream_begin(struct bzx_dump_stream *stream, struct bzx_failure *failure);
 
-/** Receives what has arrived, without waiting. `*is_ready_out` tells whether the reader has more to read. */
+/** Receives what has arrived, without waiting. `*is_ready_out` is true if the reader has more to read. */
 bool bzx_dump_stream_poll(struct bzx_dump_stream *stream, bool *is_ready_out, struct bzx_failure *failure);
 
 static inline bool bzx_dump_stream_owns(const struct bzx_dump_stream *stream, unsigned slot) {

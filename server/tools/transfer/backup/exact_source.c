@@ -21,7 +21,7 @@ struct exact_source {
     struct bzx_source source;
     struct bzx_choice choice;
     char run_id[BZX_RUN_ID_SIZE];
-    struct bzx_deployment *deployment; /**< NULL if the named server sends everything. */
+    struct bzx_deployment *deployment; /**< NULL if the server that the user has named sends all the data. */
     struct bzx_dump_stream streams[BZX_GROUPS_MAX];
     unsigned count, current;
     struct bzx_byte_buffer indexes;

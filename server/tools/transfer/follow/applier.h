@@ -17,7 +17,7 @@
 
 enum { BZX_KNOWN_NAMES = 256, BZX_KNOWN_NAME_SIZE = 22 };
 
-/** The first six members are borrowed. The others begin as zeros. */
+/** The state of applying a source's data. The first six fields are borrowed, and the others start zeroed. */
 struct bzx_applier {
     struct bzx_deployment *deployment;
     const struct bzx_topology *topology;
@@ -27,7 +27,7 @@ struct bzx_applier {
     struct bzx_failure *failure;
 
     blitzdb *left_out;           /**< the keys that are left out, or NULL if there have been none */
-    struct bzs_replay *replay;   /**< runs commands across slots, and is NULL before the first one */
+    struct bzs_replay *replay;   /**< runs cross-slot commands; NULL until the first one */
     struct bzs_replay *mirror;   /**< the lists of list_mirror.h, or NULL */
     blitzdb *mirrored_keys;      /**< a keyspace of `mirror` that names all mirrored lists, even empty ones */
     struct bzx_byte_buffer argv; /**< the arguments of a command that had to be changed */

@@ -86,7 +86,7 @@ static void disconnect(struct send_queue *queue) {
     queue->sent_count = 0;
 }
 
-/* Gives up the connection, and pauses before the next one. Returns false if the run has to end. */
+/* Closes the connection, and pauses before the next attempt. Returns false if the run has to end. */
 static bool back_off(struct bzx_writer *writer, struct send_queue *queue, const char *reason) {
     disconnect(queue);
     if (!queue->is_down) {
@@ -111,7 +111,8 @@ static bool ensure_connection(struct bzx_writer *writer, struct send_queue *queu
     return true;
 }
 
-/* Returns the reply. If the command has to be sent again, it returns NULL, and the error says why. */
+/* Returns `reply`, unless the command has to be sent again. Then it returns NULL and `error` has the
+ * reason. */
 static struct bzt_reply *accept_reply(struct bzx_writer *writer, struct send_queue *queue,
                                       struct bzt_reply *reply, struct bzt_error *error) {
     if (reply != NULL && bzx_deployment_should_retry(reply)) {
@@ -167,8 +168,8 @@ static bool append_batches(struct bzx_writer *writer, struct send_queue *queue) 
     return true;
 }
 
-/* Sends the batches and takes the replies that have arrived. It waits until at most `left` are outstanding.
- */
+/* Sends the batches and reads the replies that have arrived. It waits until at most `left` batches are
+ * outstanding. */
 static bool exchange(struct bzx_writer *writer, struct send_queue *queue, size_t left) {
     while (queue->count > 0) {
         struct bzt_error error = {""};

@@ -144,7 +144,8 @@ static bool leave_out_sort(struct bzx_applier *applier, struct bzx_aof_command c
     return bzx_left_out_spread(applier, 0, command);
 }
 
-/* The source replicates SMOVE only if the first set had the member. */
+/* Splits SMOVE into SREM and SADD. That is safe because the source replicates SMOVE only if the first set had
+ * the member. */
 static bool move_member(struct bzx_applier *applier, const struct bzs_slice argv[]) {
     const struct bzs_slice remove[] = {{"SREM", 4}, argv[1], argv[3]},
                            add[] = {{"SADD", 4}, argv[2], argv[3]};

@@ -29,7 +29,7 @@ static bool check_options(struct bzx_work *work) {
     return true;
 }
 
-/* The target must have no keys but those of an unfinished import, because a resync deletes keys. */
+/* Checks that the target has no keys except those of an unfinished import, because a resync deletes keys. */
 static bool admit_target(struct bzx_work *work, bool *is_unfinished_out) {
     if (!bzx_work_open_deployment(work) ||
         !bzx_target_read_baseline(work->deployment, &work->baseline, &work->failure))

@@ -15,7 +15,7 @@
 #include "follow/stream_command.h"
 
 enum {
-    TURN_BYTES = 1 << 20, /* the most bytes that are applied from one master before the next is served */
+    TURN_BYTES = 1 << 20, /* the bytes applied from one master before the next is served */
     IDLE_POLL_MS = 20,
     PROBE_PERIOD_MS = 250,
     TOPOLOGY_PERIOD_MS = 3000,
@@ -28,8 +28,10 @@ enum {
 struct master {
     struct bzx_link *link;
     struct bzx_stream_state stream;
-    bool has_keys, is_loaded;       /* A full sync has begun; the latest RDB was read to its end. */
-    uint64_t read, marked, applied; /* offsets; the follower's ticket covers the stream up to `marked` */
+    bool has_keys, is_loaded; /* A full sync has begun; the latest RDB was read to its end. */
+    /* Offsets in the stream: read from the master, covered by the follower's `ticket`, and applied by the
+     * target. */
+    uint64_t read, marked, applied;
     bool has_probe_offset;
     uint64_t probe_offset, probe_syncs; /* the probe's offset, and the link's sync count at that time */
     struct bzt_error probe_error;       /* why the master's offset could not be read, or empty */
@@ -179,7 +181,7 @@ static bool sync_fully(struct follower *self, struct master *master) {
 
 /* ---- The streams ---- */
 
-/* Applies what a master has sent. Sets `is_busy_out` if there may be more. */
+/* Applies the commands that a master has sent. Sets `is_busy_out` if there may be more. */
 static bool take_turn(struct follower *self, struct master *master, bool *is_busy_out) {
     struct bzx_link_command command;
     struct bzx_failure failure = {BZX_EXIT_OK, ""};
@@ -236,7 +238,8 @@ static bool fetch_probe_offset(struct follower *self, struct master *master) {
     return has_probe_offset;
 }
 
-/* After a failover the new master may have a lower offset, so a link that has reconnected is asked again. */
+/* Returns true if the target has applied a master's stream up to the probe's offset. After a failover the new
+ * master may have a lower offset, so the offset is fetched again if the link has reconnected. */
 static bool has_reached_probe_offset(struct follower *self, struct master *master) {
     const struct bzx_link_status status = bzx_link_status(master->link);
     uint64_t syncs = status.full_syncs + status.partial_syncs;
@@ -249,7 +252,7 @@ static bool has_reached_probe_offset(struct follower *self, struct master *maste
            !master->stream.in_transaction;
 }
 
-/* Returns true if a probe has just been completed. */
+/* Starts or continues a probe (follower.h), and updates the lag. Returns true if the probe has completed. */
 static bool probe(struct follower *self) {
     int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     if (!self->is_probing) {
@@ -360,7 +363,7 @@ static bool finish(struct follower *self) {
 
 /* ---- The loop ---- */
 
-/* Returns ::BZX_TOPOLOGY_UNKNOWN if no check is due. */
+/* Checks whether slots of the source have moved. Returns ::BZX_TOPOLOGY_UNKNOWN if no check is due. */
 static enum bzx_topology_state check_topology(struct follower *self, bool is_due) {
     struct bzx_failure ignored = {BZX_EXIT_OK, ""};
     if (self->applier->saw_migration)
@@ -406,7 +409,8 @@ static bool follow_masters(struct follower *self) {
     return bzx_fail_stopped(self->applier->failure);
 }
 
-/* Returns false without a failure if slots have begun to move since the discovery. */
+/* Opens a link to each master. If slots have begun to move since the discovery, it returns false without a
+ * failure. */
 static bool open_links(struct follower *self) {
     struct bzx_applier *applier = self->applier;
     for (size_t i = 0; i < self->count; i++) {

@@ -26,7 +26,8 @@ static bool delete_listed(struct bzx_applier *applier, size_t shard, struct bzx_
     return true;
 }
 
-/* Sets `is_absent_out` if the group does not have the keyspace. */
+/* Deletes a master's keys in one keyspace of one group. Sets `is_absent_out` if the group lacks the
+ * keyspace. */
 static bool delete_in_keyspace(struct bzx_applier *applier, size_t shard, struct bzx_destination from,
                                bool *is_absent_out) {
     char cursor[BZS_DECIMAL_SIZE + 1] = "0";
@@ -78,7 +79,8 @@ static bool call_function_command(struct bzx_applier *applier, const struct bzs_
             bzx_writer_call_write(applier->writer, (struct bzx_destination){group, 0}, words, count);
         if (reply == NULL)
             return false;
-        /* Every master of a cluster deletes the library, and a call may be repeated. */
+        /* "Library not found" is ignored, because every master sends the deletion and a call may be
+         * repeated. */
         is_refused = reply->type == BZT_ERROR && strstr(reply->text, "Library not found") == NULL;
         if (is_refused) {
             progress_line_clear(applier->line);

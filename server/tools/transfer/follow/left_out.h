@@ -21,15 +21,15 @@ bool bzx_left_out_spread(struct bzx_applier *applier, unsigned keyspace, struct 
 bool bzx_left_out_affects(struct bzx_applier *applier, unsigned keyspace, struct bzx_aof_command command);
 
 /**
- * Forgets the left-out keys that a command deletes, overwrites or flushes, and follows SWAPDB. Call it only
- * if bzx_left_out_affects() is false.
+ * Forgets the left-out keys that a command deletes, overwrites or flushes, and updates their keyspaces for
+ * SWAPDB. Call it only if bzx_left_out_affects() is false.
  */
 bool bzx_left_out_note(struct bzx_applier *applier, unsigned keyspace, struct bzx_aof_command command);
 
 /** Forgets the keys of one master in one keyspace, or in all if `keyspace` is negative. */
 bool bzx_left_out_forget(struct bzx_applier *applier, size_t shard, int keyspace);
 
-/** Names the keys on standard error, and counts them in the tally. */
+/** Prints the left-out keys on standard error, and counts them in the tally. */
 bool bzx_left_out_report(struct bzx_applier *applier);
 
 #endif

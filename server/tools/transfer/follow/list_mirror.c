@@ -1,6 +1,6 @@
 #include "follow/list_mirror.h"
 
-/* Beyond this number all mirrors are dropped, because the names of short-lived lists would pile up. */
+/* At this number of mirrors all are dropped, because those of short-lived lists would pile up. */
 enum { MIRRORS_MAX = 100000 };
 
 void bzx_list_mirror_clear(struct bzx_applier *applier) {

@@ -42,7 +42,8 @@ static enum action find_action(struct bzs_slice name) {
         if (bzs_slice_is_among(name, special_commands[i].names))
             return special_commands[i].action;
     const char *dot = memchr(name.data, '.', name.size);
-    const bool is_of_module = /* Indexes are not transferred either. */
+    /* Commands of modules other than JSON are unsupported, including those on indexes. */
+    const bool is_of_module =
         dot != NULL && !bzs_slice_is((struct bzs_slice){name.data, (size_t)(dot - name.data)}, "JSON");
     return !is_of_module && bzs_replay_knows(name.data, name.size) ? PASS : UNSUPPORTED;
 }
@@ -112,7 +113,8 @@ static bool pass(struct bzx_applier *applier, const struct write *write) {
            route(applier, write, &keys);
 }
 
-/* Gives the write a copy of its arguments, and returns the copy or NULL. */
+/* Replaces the write's arguments with a copy that may be changed. Returns the copy, or NULL if memory ran
+ * out. */
 static struct bzs_slice *copy_arguments(struct bzx_applier *applier, struct write *write) {
     size_t size = write->command.argc * sizeof *write->command.argv;
     struct bzs_slice *argv = (void *)bzx_byte_buffer_room(&applier->argv, size);
@@ -166,7 +168,7 @@ static bool restore(struct bzx_applier *applier, struct write *write) {
     return pass(applier, write);
 }
 
-/* A master of a cluster flushes only its own keys. */
+/* Applies FLUSHDB or FLUSHALL. A master of a cluster flushes only its own keys. */
 static bool flush(struct bzx_applier *applier, const struct write *write) {
     if (bzx_topology_count(applier->topology) == 1)
         return pass(applier, write);
@@ -174,7 +176,8 @@ static bool flush(struct bzx_applier *applier, const struct write *write) {
                                 bzx_aof_is(write->command, "FLUSHDB") ? (int)write->keyspace : -1);
 }
 
-/* Makes the command repeatable, because every master of a cluster sends it and a call may be sent twice. */
+/* Applies a FUNCTION command in a form that may be repeated, because every master of a cluster sends it and a
+ * call may be sent twice. */
 static bool change_functions(struct bzx_applier *applier, struct bzx_aof_command command) {
     const struct bzs_slice *argv = command.argv, replace = {"REPLACE", 7};
     if (command.argc >= 3 && bzs_slice_is(argv[1], "LOAD"))

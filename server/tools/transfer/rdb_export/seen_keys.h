@@ -15,7 +15,10 @@ struct bzx_seen_keys {
     struct bzs_hash_key secrets[2];
 };
 
-/** Adds the keyspace and key of an entry, and tells whether they are new. Returns false if memory ran out. */
+/**
+ * Adds the keyspace and key of an entry, and sets `is_new_out` if they are new. Returns false if memory ran
+ * out.
+ */
 bool bzx_seen_keys_add(struct bzx_seen_keys *seen, const struct bzx_entry *entry, bool *is_new_out);
 
 void bzx_seen_keys_deinit(struct bzx_seen_keys *seen);

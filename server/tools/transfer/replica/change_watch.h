@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Notices that a server was written to, from the number of changes since its last save.
+ * @brief Detects writes to a server from its count of changes since the last save.
  *
  * A save resets that number, so it is sampled repeatedly. Writes between a sample and a save that starts
  * before the next sample are missed, unless they add keys.

@@ -73,7 +73,8 @@ static void drop_rdb(struct bzx_link *link) {
     link->rdb = (struct bzx_rdb_stream){0};
 }
 
-/* Takes the position that a record has appended to the buffer of commands. */
+/* Removes the position that a spool record has appended to the command buffer, and adopts its replication id.
+ * For a full sync it also resets the stream. */
 static void take_position(struct bzx_link *link, unsigned kind) {
     struct bzx_byte_buffer *bytes = &link->commands.bytes;
     struct bzx_link_position position;
@@ -91,9 +92,10 @@ static void take_position(struct bzx_link *link, unsigned kind) {
 }
 
 /*
- * A key that moves between masters is deleted in one stream and restored in another. The streams have no
- * common order, so the deletion could be applied last. MIGRATE is replicated as RESTORE-ASKING, and the
- * atomic migrations of Redis 8.4 and Valkey 9 as the other two commands.
+ * Returns true for a command that shows a slot migration. A key that moves between masters is deleted in one
+ * stream and restored in another. The streams have no common order, so the deletion could be applied last.
+ * MIGRATE is replicated as RESTORE-ASKING, and the atomic migrations of Redis 8.4 and Valkey 9 as the other
+ * two commands.
  */
 static bool is_migration(const struct bzx_link_command *command) {
     const struct bzs_slice name = command->argv[0];

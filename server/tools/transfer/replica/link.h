@@ -39,10 +39,13 @@ struct bzx_link_command {
 
 enum bzx_link_event {
     BZX_LINK_COMMAND,
-    /** The data is replaced: drop an unfinished MULTI, and read bzx_link_rdb() to its end. */
+    /**
+     * A full sync replaces the data. The consumer drops an unfinished MULTI, and reads bzx_link_rdb() to its
+     * end.
+     */
     BZX_LINK_FULL_SYNC,
     BZX_LINK_IDLE,   /**< no whole command has arrived within the time */
-    BZX_LINK_FAILED, /**< the link has ended for good; the failure says why */
+    BZX_LINK_FAILED, /**< the link has ended permanently; the failure says why */
 };
 
 struct bzx_link_status {
@@ -59,7 +62,8 @@ struct bzx_link;
 /**
  * Connects to the master of a shard and starts the thread. On an error, sets `failure` and returns NULL. The
  * master's refusal of PSYNC is reported by bzx_link_next(). The topology must outlive the link.
- * @param resume NULL asks for a full sync. Otherwise the stream continues there if the master still can.
+ * @param resume NULL asks for a full sync. Otherwise the stream continues at that position if the master
+ *        still has it.
  */
 struct bzx_link *bzx_link_open(const struct bzx_topology *topology, size_t shard,
                                const struct bzx_link_position *resume, struct bzx_failure *failure);
@@ -100,8 +104,9 @@ bool bzx_link_rdb_was_cut(const struct bzx_link *link);
 struct bzx_link_position bzx_link_position(struct bzx_link *link);
 
 /**
- * Records that the target has everything up to an offset of the current stream. The master is told this
- * offset, so WAIT on the master waits for the target. Call it also after an RDB and for control commands.
+ * Records that the target has everything up to an offset of the current stream. The link acknowledges this
+ * offset to the master, so WAIT on the master waits for the target. Call it also after an RDB and for control
+ * commands.
  */
 void bzx_link_acknowledge(struct bzx_link *link, uint64_t offset);
 

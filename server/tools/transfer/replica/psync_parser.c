@@ -48,7 +48,7 @@ static enum bzx_psync_part parse_reply(struct bzx_psync_parser *parser, struct b
     return is_valid ? BZX_PSYNC_FULL : BZX_PSYNC_MALFORMED;
 }
 
-/* A valid header is reported as an empty chunk of the RDB. */
+/* Parses the line before the RDB. A valid header is reported as an empty chunk of the RDB. */
 static enum bzx_psync_part parse_rdb_header(struct bzx_psync_parser *parser, struct bzs_slice line) {
     if (!take_prefix(&line, "$EOF:")) {
         parser->state = BZX_IN_SIZED_RDB;
@@ -93,7 +93,8 @@ static enum bzx_psync_part parse_sized(struct bzx_psync_parser *parser, struct b
     return bytes_out->size > 0 ? BZX_PSYNC_RDB : BZX_PSYNC_MORE;
 }
 
-/* Holds back the last bytes of the input, because they may be the start of the mark. */
+/* Parses an RDB that ends with a mark. The last bytes of the input are held back, because they may be the
+ * start of the mark. */
 static enum bzx_psync_part parse_marked(struct bzx_psync_parser *parser, struct bzs_slice *input,
                                         struct bzs_slice *bytes_out) {
     const size_t mark_size = sizeof parser->mark;

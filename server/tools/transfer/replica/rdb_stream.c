@@ -73,7 +73,8 @@ enum bzx_step bzx_rdb_stream_next(struct bzx_rdb_stream *stream, struct bzx_entr
         size_t end = (size_t)(file->cursor.at - file->begin);
         if (!bzx_rdb_check(file->cursor.result, stream->name, stream->window_offset + end, failure))
             return BZX_STEP_FAILED;
-        stream->wanted = end - stream->parsed; /* Keys of a similar size are then read only once. */
+        /* If the next record has a similar size, it is then read only once. */
+        stream->wanted = end - stream->parsed;
         stream->parsed = end;
         if (outcome == GOT_ENTRY)
             return BZX_STEP_ENTRY;

@@ -10,9 +10,12 @@
 
 #include "rdb_source.h"
 
-/** The caller sets the first three members and the reader's tally and choice, and zeroes the rest. */
+/**
+ * The state of reading one RDB. The caller sets the first three fields and the reader's `tally` and `choice`,
+ * and zeroes the rest.
+ */
 struct bzx_rdb_stream {
-    const char *name; /**< for messages */
+    const char *name; /**< the source's name for messages */
     /** Waits for more bytes and appends them. Returns ::BZX_STEP_END after the last byte of the RDB. */
     enum bzx_step (*fill)(void *user, struct bzx_byte_buffer *buffer, struct bzx_failure *failure);
     void *user;

@@ -19,11 +19,11 @@ enum {
     FIRST_ACK_PERIOD_MS = 10,
     BACKOFF_MIN_MS = 50,
     BACKOFF_MAX_MS = 2000,
-    FIRST_ATTEMPTS_MAX = 4, /* a server that never answers PSYNC is not asked forever */
+    FIRST_ATTEMPTS_MAX = 4, /* limits the attempts with a server that never replies to PSYNC */
 };
 
 struct bzx_receiver {
-    /* Constant after the start. */
+    /* These fields are constant after the start. */
     const struct bzx_topology *topology;
     size_t shard;
     struct bzx_spool *spool;
@@ -32,14 +32,15 @@ struct bzx_receiver {
 
     atomic_bool is_stopping, must_reconnect;
 
-    /* Guarded by the mutex. The thread is the only writer of `status` and `id`, and reads them without it. */
+    /* The mutex guards these fields. The receiver's thread is the only writer of `status` and `id`, so it
+     * reads them without the mutex. */
     pthread_mutex_t mutex;
     struct bzx_link_status status;
     char id[BZX_REPLICATION_ID_SIZE]; /* empty while there is no stream that could be continued */
     uint64_t acknowledged;
     bool is_streaming;
 
-    /* Used only by the thread. */
+    /* Only the receiver's thread uses these fields. */
     struct bzt_client *client; /* a connection on which the handshake has yet to be made */
     struct bzt_socket socket;
     struct bzx_psync_parser parser;
@@ -47,7 +48,7 @@ struct bzx_receiver {
     unsigned unanswered; /* attempts that got no reply to PSYNC before any succeeded */
     int64_t heard_ms, ack_due_ms, ack_period_ms;
     struct bzt_error error;     /* why the connection has ended */
-    struct bzx_failure failure; /* set if the link has ended for good */
+    struct bzx_failure failure; /* set if the link has ended permanently */
     char out[192];
     size_t out_size;
     char in[BZX_PSYNC_LINE_MAX + RECEIVE_BYTES];
@@ -148,8 +149,9 @@ static bool begin_sync(struct bzx_receiver *self, bool is_full, struct bzs_slice
 }
 
 /*
- * After a diskless transfer the master holds back the stream until an ACK arrives. It ignores an ACK that
- * comes before it has noticed the end of the transfer, so the first ACKs follow each other quickly.
+ * Records the end of the RDB. After a diskless transfer the master holds back the stream until an ACK
+ * arrives. It ignores an ACK that comes before it has noticed the end of the transfer, so the first ACKs
+ * follow each other quickly.
  */
 static bool end_rdb(struct bzx_receiver *self) {
     pthread_mutex_lock(&self->mutex);
@@ -317,7 +319,7 @@ static void destroy(struct bzx_receiver *self) {
     free(self);
 }
 
-/* The thread blocks all signals, so that they interrupt the consumer. */
+/* Connects and starts the thread. The thread blocks all signals, so that they interrupt the consumer. */
 static bool start_thread(struct bzx_receiver *self, struct bzx_failure *failure) {
     sigset_t all, before;
     self->stop_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);

@@ -35,7 +35,7 @@ struct bzx_receiver *bzx_receiver_start(const struct bzx_topology *topology, siz
 void bzx_receiver_stop(struct bzx_receiver *receiver);
 
 /**
- * Sets the offset that the master is told. It is ignored if it belongs to an earlier stream.
+ * Sets the offset that is acknowledged to the master. It is ignored if it belongs to an earlier stream.
  * @param full_syncs the number of full syncs that the consumer has seen, which identifies its stream
  * @param is_urgent the master has asked for the offset, so the ACK is sent at once
  */
@@ -45,7 +45,7 @@ void bzx_receiver_acknowledge(struct bzx_receiver *receiver, uint64_t full_syncs
 /**
  * Returns true if the receiver reads the stream with the replication id that the current master has reported.
  * If it still reads from a former master, it reconnects.
- * @param before the status before the master was asked; a later sync makes the master's answer obsolete
+ * @param before the status before the master was asked; a later sync makes the master's reply obsolete
  */
 bool bzx_receiver_confirm_id(struct bzx_receiver *receiver, const struct bzx_link_status *before,
                              const char *id);

@@ -28,7 +28,7 @@ bool bzx_servers_add(struct bzx_servers *servers, const struct bzx_address *addr
 struct bzt_client *bzx_address_connect(const struct bzx_address *address, const struct bzt_endpoint *login,
                                        int interrupt_fd, struct bzt_error *error) {
     struct bzx_address copy = *address;
-    struct bzt_endpoint endpoint = *login; /* borrows all its texts */
+    struct bzt_endpoint endpoint = *login; /* The copy borrows all strings. */
     endpoint.interrupt_fd = interrupt_fd;
     if (copy.port[0] != '\0') {
         endpoint.socket = NULL;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The servers of a source that can be asked for a master, and the way to connect to any of them.
+ * @brief The addresses of the source's servers that can name a master, and the functions to connect to them.
  */
 #ifndef BLITZDB_TRANSFER_REPLICA_SERVERS_H
 #define BLITZDB_TRANSFER_REPLICA_SERVERS_H

@@ -55,7 +55,7 @@ void bzx_spool_destroy(struct bzx_spool *spool) {
     free(spool);
 }
 
-/* The default is not /tmp, because that is often kept in memory. */
+/* Returns the directory for the file. /var/tmp is preferred, because /tmp is often kept in memory. */
 static const char *directory(void) {
     const char *chosen = getenv("TMPDIR");
     if (chosen != NULL && chosen[0] != '\0')
@@ -163,7 +163,7 @@ static bool take_bytes(struct bzx_spool *spool, void *data_out, size_t size, str
         return true;
     }
     for (size_t done = 0; done < size;) {
-        errno = EIO; /* describes a file that is too short */
+        errno = EIO; /* This is the error if the file is too short. */
         ssize_t got = pread(spool->fd, (char *)data_out + done, size - done, (off_t)spool->file_begin);
         if (got <= 0 && errno != EINTR)
             return fail_file(failure);

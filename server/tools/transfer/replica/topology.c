@@ -69,9 +69,9 @@ static struct bzt_client *try_sentinel(struct bzx_topology *topology) {
 }
 
 /*
- * The URL holds the login for the masters. A Sentinel may need the same login, a different one, or none. The
- * Sentinel login from the environment is tried first, if it is set, and then the login of the URL. If that is
- * refused, a last attempt is made without a login.
+ * Connects and logs in to the given server. The URL holds the login for the masters. A Sentinel may need the
+ * same login, a different one, or none. The Sentinel login from the environment is tried first, if it is set,
+ * and then the login of the URL. If that is refused, a last attempt is made without a login.
  */
 static struct bzt_client *log_in(struct bzx_topology *topology, struct bzt_error *error) {
     struct bzt_endpoint *own = &topology->sentinel_login;

@@ -71,7 +71,7 @@ unsigned bzx_topology_timeout_ms(const struct bzx_topology *topology);
 /** Sets `failure` and returns false if the source is known not to serve PSYNC. */
 bool bzx_topology_can_be_followed(const struct bzx_topology *topology, struct bzx_failure *failure);
 
-/** Fails because slots of a master have moved. Always returns false. */
+/** Sets `failure` to say that slots of a master have moved. Always returns false. */
 bool bzx_topology_fail_changed(const char *master, struct bzx_failure *failure);
 
 enum bzx_topology_state {

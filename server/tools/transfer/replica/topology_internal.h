@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What topology.c shares with its parts for Sentinel and for Redis Cluster.
+ * @brief The declarations that topology.c shares with topology_sentinel.c and topology_cluster.c.
  */
 #ifndef BLITZDB_TRANSFER_REPLICA_TOPOLOGY_INTERNAL_H
 #define BLITZDB_TRANSFER_REPLICA_TOPOLOGY_INTERNAL_H
@@ -22,7 +22,7 @@ struct bzx_topology {
     enum bzx_topology_kind kind;
     bool is_blitzdb;
     unsigned timeout_ms;
-    struct bzt_endpoint login, sentinel_login; /**< both borrow their texts */
+    struct bzt_endpoint login, sentinel_login; /**< both borrow their strings */
     struct bzx_servers servers;                /**< the Sentinels, or the nodes of the cluster */
     char *master_name;                         /**< the master's name at the Sentinels */
     struct bzx_shard *shards;

@@ -26,7 +26,8 @@ static bool choose_master(struct bzx_topology *topology, const char *sentinel,
                     sentinel, names.text);
 }
 
-/* The other Sentinels are needed only if the first one fails, so a refusal to list them is ignored. */
+/* Lists the Sentinels. The others are needed only if the first one fails, so a refusal to list them is
+ * ignored. */
 static bool list_sentinels(struct bzx_topology *topology, struct bzt_client *client) {
     struct bzx_address address = {"", ""};
     struct bzt_reply *others =
@@ -66,7 +67,7 @@ static bool ask_address(const struct bzx_topology *topology, struct bzt_client *
            bzt_error_set(error, "%s names no address for the master", bzt_client_name(sentinel));
 }
 
-/* A Sentinel's answer may be out of date, so the server has to confirm its role. */
+/* Returns true if the server confirms that it is a master. A Sentinel's reply may be out of date. */
 static bool is_master(struct bzt_client *client, struct bzt_error *error) {
     char role[16];
     struct bzt_reply *info = bzx_servers_ask(client, "INFO", "replication", NULL, BZT_BULK, error);

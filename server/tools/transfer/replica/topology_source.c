@@ -91,7 +91,7 @@ static bool seek(struct bzx_source *source, const char *text, struct bzx_failure
     return self->shards[shard]->seek(self->shards[shard], text + length, failure);
 }
 
-/* Every master of a cluster has the same indexes. */
+/* Lists the indexes of the current master only, because every master of a cluster has the same ones. */
 static enum bzx_step name_indexes(struct bzx_source *source, unsigned keyspace, struct bzx_tally *tally,
                                   struct bzx_failure *failure) {
     struct topology_source *self = (struct topology_source *)source;

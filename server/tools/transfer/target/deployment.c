@@ -187,7 +187,7 @@ static bool ask_group(struct bzx_deployment *deployment, unsigned group, struct 
     return is_asked || fail_group_client(group_client, failure);
 }
 
-/* A group that cannot be reached keeps the slots that the others say it has. */
+/* A group that cannot be reached keeps the slots that the other groups report for it. */
 bool bzx_deployment_refresh(struct bzx_deployment *deployment, struct bzx_failure *failure) {
     struct bzx_failure first = {BZX_EXIT_OK, ""};
     bool has_answer = false;
@@ -242,7 +242,7 @@ const char *bzx_deployment_id(const struct bzx_deployment *deployment, unsigned 
 }
 
 bool bzx_deployment_should_retry(const struct bzt_reply *reply) {
-    /* CROSSSLOT begins when a single group joins a cluster. */
+    /* CROSSSLOT is retried because a single group starts to reply with it when it joins a cluster. */
     static const char *const words[] = {"MOVED",   "ASK",      "CLUSTERDOWN", "TRYAGAIN",
                                         "LOADING", "READONLY", "CROSSSLOT"};
     for (size_t i = 0; reply->type == BZT_ERROR && i < sizeof words / sizeof words[0]; i++)

@@ -56,7 +56,7 @@ struct bzt_client *bzx_deployment_connect(struct bzx_deployment *deployment, uns
 
 /**
  * Returns the reply to INFO of the member with this number, which is below ::BZT_MEMBERS_MAX. Returns NULL if
- * the group has no such member, if the member does not answer, or if it is the leader that was reached last.
+ * the group has no such member, if the member does not reply, or if it is the leader that was reached last.
  */
 struct bzt_reply *bzx_deployment_follower_info(const struct bzx_deployment *deployment, unsigned group,
                                                unsigned member);

@@ -18,7 +18,8 @@ struct bzx_masters {
 };
 
 /**
- * The endpoint must be prepared, and must outlive the masters. See bzx_topology_discover() for `master_name`.
+ * Finds the masters. The endpoint must be prepared, and must outlive them. See bzx_topology_discover() for
+ * `master_name`.
  */
 bool bzx_masters_open(struct bzx_masters *masters, struct bzt_endpoint *endpoint, const char *master_name,
                       struct bzx_failure *failure);

@@ -8,7 +8,7 @@
 #include "target/deployment.h"
 
 enum {
-    WINDOW_BYTES = 4 << 20, /* the keys and values in flight */
+    WINDOW_BYTES = 4 << 20, /* the maximum size of the keys and values in flight */
     SEND_BYTES = 64 << 10,  /* this much is sent at once, so that the server works while more is prepared */
 };
 
@@ -109,7 +109,7 @@ bool bzx_pipeline_await(struct bzx_pipeline *pipeline, size_t left) {
 
 bool bzx_pipeline_append(struct bzx_pipeline *pipeline, const struct bzs_slice words[], size_t count) {
     struct bzt_slice few[BZX_COMMAND_WORDS_MAX];
-    few[0] = (struct bzt_slice){0}; /* gcc cannot know that a command has a name */
+    few[0] = (struct bzt_slice){0}; /* gcc cannot tell that `count` is at least 1, and would warn. */
     struct bzt_slice *argv = count <= BZX_COMMAND_WORDS_MAX ? few : calloc(count, sizeof *argv);
     for (size_t i = 0; argv != NULL && i < count; i++)
         argv[i] = (struct bzt_slice){words[i].data, words[i].size};

@@ -13,9 +13,9 @@
 #include "entry_source.h"
 
 enum {
-    BZX_WINDOW = 4096,           /**< the commands in flight */
-    BZX_BATCH_KEYS = 256,        /**< the keys of one MSET */
-    BZX_BATCH_BYTES = 32 << 10,  /**< the keys and values of one MSET */
+    BZX_WINDOW = 4096,           /**< the maximum number of commands in flight */
+    BZX_BATCH_KEYS = 256,        /**< the maximum number of keys in one MSET */
+    BZX_BATCH_BYTES = 32 << 10,  /**< the maximum size of the keys and values of one MSET */
     BZX_BATCHED_SIZE_MAX = 1024, /**< the largest key and value that joins an MSET */
 };
 
@@ -23,7 +23,8 @@ enum {
 struct bzx_pending_command {
     const char *command;
     size_t entries; /**< the keys whose values the command sets */
-    uint64_t done;  /**< the pipeline's `done` after the reply, or 0 if it completes no put */
+    /** the value of the pipeline's `done` after the reply, or 0 if the command completes no put */
+    uint64_t done;
     bool expires;
     size_t bytes;
 };
@@ -36,7 +37,10 @@ struct bzx_batch {
     char bytes[BZX_BATCH_BYTES];
 };
 
-/** The caller sets the first four fields, zeroes the others, and keeps the count in `puts`. */
+/**
+ * The state of one connection. The caller sets the first four fields, zeroes the others, and counts its puts
+ * in `puts`.
+ */
 struct bzx_pipeline {
     struct bzt_client *client;
     struct bzx_tally *tally;
@@ -64,7 +68,7 @@ bool bzx_pipeline_await(struct bzx_pipeline *pipeline, size_t left);
  */
 bool bzx_pipeline_append(struct bzx_pipeline *pipeline, const struct bzs_slice words[], size_t count);
 
-/** Reads the next reply. It fails for an error after which the command may succeed on a new connection. */
+/** Reads the next reply. An error reply is a failure if the command may succeed on a new connection. */
 struct bzt_reply *bzx_pipeline_read(struct bzx_pipeline *pipeline, const char *command);
 
 /** Adds the string of the latest put to the batch, and sends the batch if it is full. */
@@ -74,7 +78,7 @@ bool bzx_pipeline_join_batch(struct bzx_pipeline *pipeline, const struct bzx_ent
 bool bzx_pipeline_send_batch(struct bzx_pipeline *pipeline, uint64_t done);
 
 /**
- * Notes that the latest put is complete once all commands so far have been answered. The put itself may have
+ * Notes that the latest put is complete once all commands so far have their replies. The put itself may have
  * sent no command.
  */
 void bzx_pipeline_end_put(struct bzx_pipeline *pipeline);

@@ -10,7 +10,7 @@
 
 enum {
     KEPT_SIZE_MAX = 1 << 20,  /* a larger entry is not copied; its reply is awaited instead */
-    SILENCE_MS = 20000,       /* a leader that does not reply for this long is looked for again */
+    SILENCE_MS = 20000,       /* after this long without a reply, the leader is looked up again */
     RETRY_TIMEOUT_MS = 60000, /* the sink gives up if it cannot write for this long */
     PAUSE_MS = 100,
 };
@@ -24,7 +24,7 @@ struct backlog {
 
 /* The connection to one group, and its unacknowledged entries. */
 struct route {
-    struct bzx_sink *sink;  /* NULL: not connected */
+    struct bzx_sink *sink;  /* NULL while there is no connection */
     struct backlog backlog; /* the entries that the group has not acknowledged */
 };
 
@@ -249,7 +249,8 @@ static void close_sink(struct bzx_sink *sink) {
     free(self);
 }
 
-/* A server outside a Raft group may lose keys when it restarts, so a lost connection to it ends the run. */
+/* Opens the sink for a server outside a Raft group. Such a server may lose keys when it restarts, so a lost
+ * connection ends the run. */
 static struct bzx_sink *open_single(struct bzx_deployment *deployment, enum bzx_put_mode mode,
                                     struct bzx_tally *tally, struct bzx_failure *failure) {
     struct bzt_client *client = bzx_deployment_connect(deployment, 0, failure);

@@ -12,7 +12,7 @@
 #include "put_mode.h"
 #include "target/deployment.h"
 
-/** The deployment is borrowed, and must outlive the sink. */
+/** Creates the sink. The deployment is borrowed, and must outlive the sink. */
 struct bzx_sink *bzx_routing_sink(struct bzx_deployment *deployment, enum bzx_put_mode mode,
                                   struct bzx_tally *tally, struct bzx_failure *failure);
 

@@ -89,7 +89,7 @@ static bool check_databases(const struct bzx_deployment *deployment, const struc
 
 /* One group's memory limit and usage, and the memory that its part of the imported data needs. */
 struct capacity {
-    uint64_t limit; /* 0: none */
+    uint64_t limit; /* 0 if there is no limit */
     uint64_t used, min_bytes, estimated_bytes;
     char policy[32];
 };
@@ -199,9 +199,9 @@ bool bzx_target_needs_exact_stats(struct bzx_deployment *deployment, const struc
 }
 
 /*
- * Returns true if the leader has counted a flush or a swap since the baseline. The mark records flushes too,
- * and survives a restart or a failover, but an overlapping import resets it. A group that has joined during
- * the run has neither a mark nor a baseline, so all its flushes count.
+ * Returns true if the leader has counted a flush or a swap since the baseline. The partial-import mark
+ * records flushes too, and survives a restart or a failover, but an overlapping import resets it. A group
+ * that has joined during the run has neither a mark nor a baseline, so all its flushes count.
  */
 static bool has_counted_flush(struct bzt_client *client, const struct bzx_target_baseline *baseline,
                               unsigned group) {

@@ -44,7 +44,8 @@ static bool read_dense(const uint8_t *bytes, size_t size, uint8_t registers_out[
     return true;
 }
 
-/* The opcodes are 00xxxxxx and 01xxxxxx yyyyyyyy for a run of zeros, and 1vvvvvxx for a run of one value. */
+/* Decodes a sparse HyperLogLog. The opcodes are 00xxxxxx and 01xxxxxx yyyyyyyy for a run of zeros, and
+ * 1vvvvvxx for a run of one value. */
 static bool read_sparse(const uint8_t *bytes, size_t size, uint8_t registers_out[HLL_REGISTERS]) {
     size_t filled = 0;
     for (size_t at = 0; at < size; at++) {
@@ -76,7 +77,8 @@ static void hash_string(const struct bzx_entry *entry, struct bzx_fingerprint *f
 
 /* ---- Collections ---- */
 
-/* The hashes of the elements are added, so their order matters only in a list, where the index is hashed. */
+/* Hashes a collection. The hashes of its elements are summed, so their order does not matter. In a list, the
+ * index of each element is hashed too. */
 static void hash_elements(const struct bzx_entry *entry, struct bzx_fingerprint *fingerprint) {
     blitzdb_element element;
     for (size_t offset = 0; bzx_entry_next(entry, &offset, &element);) {

@@ -32,7 +32,7 @@ enum { BZX_DIFFERENCE_SIZE = 160 };
 struct bzx_fingerprint {
     uint32_t type;              /**< ::blitzdb_type */
     bool is_expiry_approximate; /**< the expiry was computed from a time to live */
-    int64_t expire_at_ms;       /**< 0: never */
+    int64_t expire_at_ms;       /**< 0 if the key never expires */
     uint64_t length;            /**< the bytes of a string, or the elements of a collection */
     uint64_t hashes[BZX_PARTS];
 };
@@ -41,7 +41,7 @@ struct bzx_fingerprint {
 bool bzx_fingerprint_of(struct bzs_slice payload, int64_t expire_at_ms, struct bzx_packing *scratch,
                         struct bzx_fingerprint *fingerprint_out, struct bzx_failure *failure);
 
-/** Returns true if the two differ, and then describes the first difference. `text_out` may be NULL. */
+/** Returns true if the fingerprints differ, and describes the first difference. `text_out` may be NULL. */
 bool bzx_fingerprints_differ(const struct bzx_fingerprint *source, const struct bzx_fingerprint *target,
                              char *text_out);
 

@@ -11,8 +11,8 @@
 #include "verify/side.h"
 
 /**
- * Counts the libraries that differ, and names them on `out` unless that is NULL. Returns ::BZX_STEP_END if a
- * side does not show its libraries.
+ * Counts the libraries that differ, and names them on `out` unless that is NULL. Returns ::BZX_STEP_END if
+ * the libraries of a side cannot be listed.
  */
 enum bzx_step bzx_compare_libraries(struct bzx_side *source, struct bzx_side *target, FILE *out,
                                     uint64_t *differences_out, struct bzx_failure *failure);

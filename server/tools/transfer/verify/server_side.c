@@ -13,7 +13,7 @@
 #include "verify/side.h"
 
 enum {
-    FLIGHT_BYTES = 4 << 20,   /* the values that are requested at once */
+    FLIGHT_BYTES = 4 << 20,   /* the total size of the values that are requested at once */
     GUESSED_BYTES = 16 << 10, /* assumed if the server reports no size */
     RETRY_TIMEOUT_MS = 60000, /* how long a failover may take */
     PAUSE_MS = 100,
@@ -21,7 +21,7 @@ enum {
 
 /* The connection to one master. */
 struct link {
-    struct bzt_client *client; /* NULL: not connected */
+    struct bzt_client *client; /* NULL while there is no connection */
     bool has_expire_time;      /* the server knows PEXPIRETIME */
     bool is_selected, lacks_keyspace;
     unsigned keyspace;
@@ -367,7 +367,8 @@ static bool probe(struct bzx_side *side, struct bzx_side_key keys[], size_t coun
                      (struct request){keys, count, fingerprints_out}, failure);
 }
 
-/* The sizes are asked for first, so that a server never has to buffer many large values. */
+/* Reads the fingerprints of keys. It requests their sizes first, so that a server never has to buffer many
+ * large values. */
 static bool read_keys(struct bzx_side *side, struct bzx_side_key keys[], size_t count,
                       struct bzx_fingerprint fingerprints_out[], struct bzx_failure *failure) {
     struct server_side *self = (struct server_side *)side;

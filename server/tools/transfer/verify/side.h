@@ -15,15 +15,17 @@
 struct bzx_side_key {
     struct bzs_slice name;
     unsigned keyspace;
-    size_t value_bytes; /**< an estimate that the first side to read the key fills in; 0: unknown */
+    size_t value_bytes; /**< an estimate that the first side to read the key fills in, or 0 if unknown */
 };
 
 /** Receives the code of a function library. Returns false if memory runs out. */
 typedef bool (*bzx_library_fn)(void *user, struct bzs_slice code);
 
 struct bzx_side {
-    /** Lists the next keys, which stay valid until the next scan. A key may come twice, and a batch may be
-     * empty. */
+    /**
+     * Lists the next keys, which stay valid until the next scan. A key may occur twice, and a batch may be
+     * empty.
+     */
     enum bzx_step (*scan)(struct bzx_side *side, struct bzx_side_key **keys_out, size_t *count_out,
                           struct bzx_failure *failure);
     /** Makes the fingerprints of keys. */

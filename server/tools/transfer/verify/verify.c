@@ -16,14 +16,14 @@
 enum {
     BATCH_KEYS = 1024,
     SUSPECTS_MAX = 1 << 16,
-    SUSPECT_BYTES_MAX = 16 << 20, /* the total size of their names */
-    PAUSE_MS = 250,               /* before each round */
+    SUSPECT_BYTES_MAX = 16 << 20, /* the total size of the suspects' names */
+    PAUSE_MS = 250,               /* the pause before each round */
     STEADY_ROUNDS = 4, /* a difference is reported once neither side has changed for this many rounds */
     ROUNDS_MAX = 12,
 };
 
 struct suspect {
-    struct bzx_side_key key; /* the name is owned */
+    struct bzx_side_key key; /* the suspect owns the key's name */
     struct bzx_fingerprint source, target;
     unsigned steady_rounds;
     bool has_source_changed, has_target_changed;
