@@ -48,9 +48,11 @@
 extern "C" {
 #endif
 
-/** A further ::blitzdb_datum_kind, which only the rows of a pipeline have. */
+/** An additional ::blitzdb_datum_kind, which occurs only in the rows of a pipeline. */
 enum blitzdb_list_kind {
-    /** `bytes.data` points to an array of `integer` values of the type ::blitzdb_datum. None is a list. */
+    /**
+     * `bytes.data` points to an array of `integer` values of the type ::blitzdb_datum. Lists are not nested.
+     */
     BLITZDB_DATUM_LIST = 5,
 };
 
@@ -62,9 +64,11 @@ enum blitzdb_step_kind {
     BLITZDB_STEP_LOAD = 1,
     BLITZDB_STEP_APPLY = 2,  /**< Sets the property `name` to the value of `expression`. */
     BLITZDB_STEP_FILTER = 3, /**< Keeps the rows for which `expression` is true. */
-    /** Groups the rows by the terms without a reducer, and returns one row with all terms for each group. A
-     * row belongs to one group for each element of a list or JSON array. Without such terms there is one
-     * group. */
+    /**
+     * Groups the rows by the terms that have no reducer, or into a single group if every term has one. Each
+     * group becomes one row with all terms. A row belongs to one group for each element of a list or JSON
+     * array.
+     */
     BLITZDB_STEP_GROUP = 4,
     /** Sorts by the terms. Numbers precede strings, and null is last. The key or the group breaks ties. */
     BLITZDB_STEP_SORT = 5,
@@ -85,7 +89,8 @@ enum blitzdb_reducer {
     BLITZDB_REDUCE_COUNT_DISTINCT = 8, /**< the exact number of different values */
     BLITZDB_REDUCE_TOLIST = 9,         /**< a list of the different values */
     BLITZDB_REDUCE_RANDOM_SAMPLE = 10, /**< a list of at most `argument` values, which is 0 to 1,000 */
-    BLITZDB_REDUCE_FIRST_VALUE = 11,   /**< the value in the first row, or in the first by `by` and `order` */
+    /** the value in the first row, after sorting by `by` if that is set */
+    BLITZDB_REDUCE_FIRST_VALUE = 11,
 };
 
 /** One property of a LOAD, GROUP or SORT step. Names have no `@`. */

@@ -27,7 +27,7 @@ typedef struct blitzdb_buffer blitzdb_buffer;
  * A buffer evicts nothing, and counts towards the memory limit only once it is stored. The buffers that are
  * not stored yet may together take 32 MiB, or 1/128 of the memory limit if that is less.
  *
- * @param[in] db handle; not that of a section or a transaction.
+ * @param[in] db any handle except that of a section or a transaction.
  * @param[in] size the exact size of the string, at least 64 KiB.
  * @param[out] buffer_out the buffer.
  * @param[out] data_out the address of its `size` bytes, which are undefined at first.

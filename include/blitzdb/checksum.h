@@ -19,9 +19,9 @@ extern "C" {
 /**
  * @brief Computes CRC-32C (Castagnoli), the checksum in every file of BlitzDB.
  *
- * @param[in] crc 0 for the first piece of the data, and the previous result for each further piece.
- * @param[in] data,size the piece; NULL only with 0.
- * @return the checksum of all pieces so far. That of "123456789" is 0xE3069283.
+ * @param[in] crc 0 for the first chunk of the data, and the previous result for each further chunk.
+ * @param[in] data,size the chunk; NULL only with 0.
+ * @return the checksum of all chunks so far. The checksum of "123456789" is 0xE3069283.
  * @par Complexity
  * linear in the size.
  * @since 0.1.2

@@ -95,7 +95,7 @@ typedef struct blitzdb_compression_info {
 #define BLITZDB_COMPRESSION_INFO_INIT BLITZDB_INIT(blitzdb_compression_info)
 
 /**
- * @brief Tells what compression saves in the whole database.
+ * @brief Reports how much memory compression saves in the whole database.
  *
  * @param[in] db handle.
  * @param[in,out] info set `struct_size` first, or use ::BLITZDB_COMPRESSION_INFO_INIT.

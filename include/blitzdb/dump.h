@@ -38,8 +38,10 @@ enum blitzdb_dump_flags {
 typedef struct blitzdb_dump_options {
     size_t struct_size; /**< sizeof(blitzdb_dump_options) */
     uint32_t flags;     /**< ::blitzdb_dump_flags */
-    /** The newest version, 9 to 14, in which a stream is written; what needs a newer one is omitted.
-     * Default: 14, which omits nothing. */
+    /**
+     * The newest RDB version, 9 to 14, in which a stream is written. Data that needs a newer version is
+     * omitted. The default is 14, which omits nothing.
+     */
     uint32_t stream_version;
     /**
      * If a stream consumer's seen time or active time is exactly 1, the dump writes this time instead. A

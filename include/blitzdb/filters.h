@@ -15,7 +15,7 @@
 #include <blitzdb/question.h> /* Programs for 0.1.1 get the former names through this header. */
 
 /**
- * @brief Returns the absent value, which stands for the open end of a range.
+ * @brief Returns the absent value, which represents the open end of a range.
  * @return the datum.
  * @par Complexity
  * constant.

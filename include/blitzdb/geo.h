@@ -143,7 +143,7 @@ enum blitzdb_geo_flags {
 typedef struct blitzdb_geo_math {
     double (*sine)(double);    /**< returns the sine of an angle in radians */
     double (*cosine)(double);  /**< returns the cosine of an angle in radians */
-    double (*arcsine)(double); /**< returns radians */
+    double (*arcsine)(double); /**< returns the arcsine in radians */
 } blitzdb_geo_math;
 
 /** The area of a search, and which of its members are wanted. */

@@ -4,7 +4,7 @@
  * database as of a time or a log position.
  *
  * The *history* of a directory is its snapshots and the WAL after the oldest of them. *Time marks* in a side
- * file say which log position had been reached at which time. See docs/backup.md.
+ * file record which log position had been reached at which time. See docs/backup.md.
  *
  * Unless a function says otherwise, any thread may call it.
  */
@@ -32,7 +32,7 @@ extern "C" {
  *
  * @param[in] db the database handle.
  * @param[in] seconds how far back recovery must reach. 0 means that only `bytes` limits the history.
- * @param[in] bytes the most that the older files may take. 0 means that only `seconds` limits the history.
+ * @param[in] bytes the maximum total size of the older files. 0 means that only `seconds` limits the history.
  * @retval BLITZDB_OK the limits are in force, and the files beyond them are removed.
  * @retval BLITZDB_UNSUPPORTED the database has no WAL files, or is a replica.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_NO_MEMORY the limits could not be stored; the earlier ones
@@ -84,7 +84,7 @@ enum blitzdb_history_kind {
     BLITZDB_HISTORY_GAP = 6,
 };
 
-/** Something that destroyed data, or a gap in the history. */
+/** An event that destroyed data, or a gap in the history. */
 typedef struct blitzdb_history_event {
     uint32_t kind;           /**< ::blitzdb_history_kind */
     uint32_t keyspace;       /**< the number that the keyspace had at the time of the event */
@@ -101,8 +101,10 @@ typedef void (*blitzdb_history_event_fn)(void *user, const blitzdb_history_event
 
 /** The history of a consensus database (consensus.h), whose log and snapshots your program stores itself. */
 typedef struct blitzdb_history_source {
-    /** For each snapshot, oldest first, the position from which it is complete. Position 0 is the empty
-     * database. */
+    /**
+     * For each snapshot, oldest first, the log position at which it becomes consistent. Position 0 means the
+     * empty database.
+     */
     const uint64_t *snapshots;
     size_t snapshot_count;              /**< the length of `snapshots` */
     const blitzdb_history_point *marks; /**< the time marks, in the order of their positions */
@@ -114,7 +116,7 @@ typedef struct blitzdb_history_source {
      */
     blitzdb_status (*read)(void *user, size_t snapshot, blitzdb_changes_fn fn, void *fn_user,
                            blitzdb_error *error);
-    void *user; /**< handed to `read` */
+    void *user; /**< the first argument of `read` */
 } blitzdb_history_source;
 
 /** The phase of ::blitzdb_progress in which blitzdb_history_restore() writes the new database. */
@@ -127,13 +129,13 @@ typedef struct blitzdb_history_options {
     blitzdb_error *error;           /**< filled when the call fails; default none */
     blitzdb_progress_fn progress;   /**< receives the progress, and can cancel the call; default none */
     blitzdb_history_event_fn event; /**< receives the events of a listing; default none */
-    void *user;                     /**< handed to `progress` and `event` */
+    void *user;                     /**< the first argument of `progress` and `event` */
     /**
      * A listing reports an event if at least this many keys are deleted in one second, or if one change
      * removes at least this many elements. The default is 1000.
      */
     uint64_t deletions_min;
-    const blitzdb_history_source *source; /**< read instead of the directory; default none */
+    const blitzdb_history_source *source; /**< if set, it is read instead of the directory; default none */
     /** the names of attachments that a restore leaves out, followed by NULL; default none */
     const char *const *omitted_attachments;
 } blitzdb_history_options;

@@ -151,7 +151,7 @@ typedef struct blitzdb_index_info {
     uint64_t memory_bytes; /**< its memory, which counts against the memory limit */
     uint32_t percent;      /**< the progress of the build; 100 only when it is complete */
     /**
-     * For each field, how often the index has met a malformed value, such as a vector of the wrong size,
+     * For each field, how often the index has found a malformed value, such as a vector of the wrong size,
      * since it was created or the database was opened. A value may count again when its key is rewritten.
      * Libraries before 0.1.2 lack this member.
      */

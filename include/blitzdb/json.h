@@ -5,9 +5,9 @@
  * A path that starts with `$` is a JSONPath, such as `$.items[*].price`. Any other path has the legacy syntax
  * of Redis, such as `.items[0].price`. A NULL path means the whole document.
  *
- * A document keeps the order of its members and integers of 64 bits, and tells `1.0` from `1`. If a name is
- * repeated in an object, the last value counts. A large document is stored in pieces, so the time and the log
- * bytes of a call depend on what the call reads or changes, not on the size of the document.
+ * A document keeps the order of its members and integers of 64 bits, and distinguishes `1.0` from `1`. If a
+ * name is repeated in an object, the last value counts. A large document is stored in several parts, so the
+ * time and the log bytes of a call depend on what the call reads or changes, not on the size of the document.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
  * its handle (see durability.h), and keeps the expiry of the key. Besides the statuses that it lists, a call
@@ -42,7 +42,7 @@ enum blitzdb_json_kind {
 
 /** What is wrong with a JSON text, a path or a change. @since 0.1.2 */
 enum blitzdb_json_problem {
-    BLITZDB_JSON_NO_PROBLEM = 0,          /**< The status says everything. */
+    BLITZDB_JSON_NO_PROBLEM = 0,          /**< There are no details beyond the status. */
     BLITZDB_JSON_EXPECTED_VALUE = 1,      /**< No value starts at the position. */
     BLITZDB_JSON_EXPECTED_NAME = 2,       /**< The name of a member is missing. */
     BLITZDB_JSON_EXPECTED_COLON = 3,      /**< The colon after a name is missing. */
@@ -60,7 +60,7 @@ enum blitzdb_json_problem {
     BLITZDB_JSON_BAD_OPERAND = 15,        /**< The operation needs a value of another kind. */
 };
 
-/** The details of a refusal. @since 0.1.2 */
+/** The details of why a JSON text, a path or a change was refused. @since 0.1.2 */
 typedef struct blitzdb_json_error {
     uint32_t problem;    /**< a ::blitzdb_json_problem */
     uint32_t argument;   /**< which of several values or paths has the problem, from 0 */
@@ -91,7 +91,7 @@ typedef struct blitzdb_json_value {
 } blitzdb_json_value;
 
 /**
- * Receives a value, and returns 0 to go on. It must not call the database, because a lock may be held.
+ * Receives a value, and returns 0 to continue. It must not call the database, because a lock may be held.
  * @since 0.1.2
  */
 typedef int (*blitzdb_json_fn)(void *user, const blitzdb_json_value *value);
@@ -220,7 +220,7 @@ enum blitzdb_json_operation {
     BLITZDB_JSON_DELETE = 18, /**< Removes the match. It is skipped if it is inside another match. */
     /** Empties an array or an object, or sets a number to 0. It is skipped if that would change nothing. */
     BLITZDB_JSON_CLEAR = 19,
-    BLITZDB_JSON_TOGGLE = 20,    /**< Negates a boolean, and passes the new one. */
+    BLITZDB_JSON_TOGGLE = 20,    /**< Negates a boolean, and passes the new value. */
     BLITZDB_JSON_INCREMENT = 21, /**< Adds the value to a number, and passes the sum, also as text. */
     /** Multiplies a number by the value, and passes the product, also as text. */
     BLITZDB_JSON_MULTIPLY = 22,
@@ -244,7 +244,7 @@ typedef struct blitzdb_json_request {
     uint32_t flags;     /**< for ::BLITZDB_JSON_SET: 0, ::BLITZDB_ONLY_NEW or ::BLITZDB_ONLY_EXISTING */
     const char *path;   /**< the path, or NULL for the root */
     size_t path_size;   /**< the size of the path */
-    size_t count;       /**< the number of values, which is 1 where an operation speaks of "the value" */
+    size_t count;       /**< the number of values; it is 1 for an operation that takes "the value" */
     const blitzdb_element *values; /**< JSON texts, each in `data` and `size` */
     int64_t start;                 /**< an index in an array; -1 is the last element */
     int64_t stop;                  /**< another such index */

@@ -66,7 +66,7 @@ typedef struct blitzdb_key_range {
  * The setting is not stored. It belongs to the number of the keyspace, so it does not move with the data when
  * two keyspaces are swapped.
  *
- * @param[in] db handle; not that of a section.
+ * @param[in] db any handle except that of a section.
  * @param[in] mode ::blitzdb_order_mode.
  * @retval BLITZDB_OK success, even if the mode was already set.
  * @retval BLITZDB_NO_MEMORY an allocation failed. Call again to continue, or turn the order off.

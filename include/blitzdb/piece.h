@@ -2,10 +2,11 @@
  * @file
  * @brief Copies a large key to another database in small pieces, while the key is being written.
  *
- * A reader goes over its key in *passes*. The pieces of the first pass rebuild the value, and those of each
- * later pass carry only what has changed. Apply all pieces in order with blitzdb_piece_apply(). The copy
- * equals the key after a pass during which the key was not written. Until then it may be a mixture of states,
- * which nobody should use. Pieces do not carry the expiry of the key, so that a partial copy cannot expire.
+ * A *piece* is a byte string that holds a part of the value, or of its changes. A reader reads its key in
+ * *passes*. The pieces of the first pass rebuild the value, and those of each later pass carry only what has
+ * changed. Apply all pieces in order with blitzdb_piece_apply(). The copy equals the key after a pass during
+ * which the key was not written. Until then it may be a mixture of states, and must not be used. Pieces do
+ * not carry the expiry of the key, so that a partial copy cannot expire.
  *
  * Unless a function says otherwise, any thread may call it, but only one thread at a time may use a reader.
  */

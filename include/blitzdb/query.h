@@ -53,8 +53,10 @@ enum blitzdb_test {
     /** A word of a text differs from `value` by at most `upper` inserted, deleted or replaced characters,
      * which is 1 to 3. Since 0.1.2 */
     BLITZDB_TEST_FUZZY = 9,
-    /** A word matches the pattern `value`, in which `*` stands for any characters, `?` stands for one, and a
-     * backslash makes the next one literal. Since 0.1.2 */
+    /**
+     * A word matches the pattern `value`, in which `*` matches any characters, `?` matches one character, and
+     * a backslash makes the next character literal. Since 0.1.2
+     */
     BLITZDB_TEST_PATTERN = 10,
     /**
      * Every key matches, and each part that matches a key adds to that key's score. A part that does not

@@ -131,7 +131,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rdb_encode(const blitzdb_en
 typedef struct blitzdb_rdb_key {
     const void *key;      /**< the key */
     size_t key_size;      /**< its size */
-    int64_t expire_at_ms; /**< Unix time in milliseconds, 0: never */
+    int64_t expire_at_ms; /**< the expiry as Unix time in milliseconds; 0 means never */
     uint32_t type;        /**< ::blitzdb_type */
     uint32_t reserved;    /**< must be zero */
     /** The handle of a value, or the collection of a read view's entry; NULL if `elements` are given. */
@@ -169,8 +169,8 @@ typedef int (*blitzdb_rdb_output_fn)(void *user, const void *data, size_t size);
 /**
  * @brief Writes the expiry, the encoding, the name and the value of a key as an RDB file holds them.
  *
- * It uses the oldest encoding that holds the value. The output comes in pieces, so the call needs only a few
- * KiB of memory and room for one entry of a stream.
+ * It uses the oldest encoding that holds the value. The output is streamed, so the call needs only a few KiB
+ * of memory and room for one entry of a stream.
  *
  * @param[in] key the key and its value.
  * @param[in] version the newest version that the reader knows: 9 to 14, or ::BLITZDB_RDB_VALKEY_9.
@@ -195,9 +195,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rdb_write(const blitzdb_rdb
 /**
  * @brief Computes the checksum of payloads and RDB files, the reflected CRC-64 with Jones's polynomial.
  *
- * @param[in] crc 0 for the first piece of the data, and the previous result for each further piece.
- * @param[in] data,size the piece.
- * @return the checksum of all pieces so far.
+ * @param[in] crc 0 for the first chunk of the data, and the previous result for each further chunk.
+ * @param[in] data,size the chunk.
+ * @return the checksum of all chunks so far.
  * @par Complexity
  * linear in the size.
  * @since 0.1.2

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief A read view shows the whole database as of one moment, while writers go on.
+ * @brief A read view shows the whole database as of one moment, while writes continue.
  *
  * Opening a view copies no key. A writer that is about to change a key for the first time saves its old
  * version for the view, and a collection shares its unchanged pages with that version. The saved versions
@@ -111,7 +111,7 @@ typedef struct blitzdb_read_view_entry {
     size_t key_size;      /**< its size */
     const void *value;    /**< the value of a string; NULL for a collection */
     size_t value_size;    /**< its size */
-    int64_t expire_at_ms; /**< Unix time in milliseconds, 0: never */
+    int64_t expire_at_ms; /**< the expiry as Unix time in milliseconds; 0 means never */
     uint32_t keyspace;    /**< the number that its keyspace had when the view was opened */
     uint32_t type;        /**< ::blitzdb_type */
     /** The collection, as a handle like that of blitzdb_value_handle(); NULL for a string. */
@@ -130,7 +130,7 @@ typedef int (*blitzdb_read_view_fn)(void *user, const blitzdb_read_view_entry *e
 /**
  * @brief Visits the next keys of a view. A whole scan visits each key of each keyspace exactly once.
  *
- * The keys of a keyspace come together, in no particular order. In a view that was opened with
+ * The keys of one keyspace are visited consecutively, in no particular order. In a view that was opened with
  * ::BLITZDB_READ_VIEW_ONE_PASS the keyspaces may be mixed, and a scan that has failed cannot be continued.
  *
  * @param[in] view the view.

@@ -20,8 +20,10 @@ typedef struct blitzdb_stream_id {
 /** An entry, as a callback receives it. */
 typedef struct blitzdb_stream_entry {
     blitzdb_stream_id id; /**< the id of the entry */
-    /** The number of fields that blitzdb_stream_next_field() has not returned yet. It starts at 0 for an
-     * entry that was removed. */
+    /**
+     * The number of fields that blitzdb_stream_next_field() has not returned yet. It is 0 from the start if
+     * the entry was removed.
+     */
     size_t field_count;
     const void *opaque[4]; /**< the private position of the next field */
 } blitzdb_stream_entry;

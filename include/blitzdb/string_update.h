@@ -25,7 +25,7 @@ extern "C" {
 /**
  * @brief Deletes a string if it equals a given value, or if it differs from that value (Redis DELEX).
  *
- * This is how the holder of a lock releases it without releasing the lock of somebody else.
+ * Use it to release a lock only if it still holds your own token.
  *
  * @param[in] db the database handle.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.

@@ -41,9 +41,10 @@ enum blitzdb_wait_flags {
 
 /** How long a call waits, and what ends it early. A call that is given NULL instead does not wait. */
 typedef struct blitzdb_wait {
-    size_t struct_size;          /**< sizeof(blitzdb_wait) */
-    uint64_t timeout_ms;         /**< on the monotonic clock, or ::BLITZDB_WAIT_FOREVER; 0 does not wait */
-    blitzdb_cancel_token *token; /**< may be NULL; many calls may share a token */
+    size_t struct_size; /**< sizeof(blitzdb_wait) */
+    /** the timeout on the monotonic clock, or ::BLITZDB_WAIT_FOREVER; 0 does not wait */
+    uint64_t timeout_ms;
+    blitzdb_cancel_token *token; /**< cancels the wait; may be NULL, and many calls may share a token */
     uint32_t flags;              /**< ::blitzdb_wait_flags */
     uint32_t reserved;           /**< must be zero */
 } blitzdb_wait;
@@ -57,7 +58,7 @@ enum blitzdb_sorted_set_end {
     BLITZDB_SORTED_SET_MAX = 1, /**< the highest score */
 };
 
-/** What a pop took. */
+/** The result of a pop. */
 typedef struct blitzdb_pop_outcome {
     size_t key_index; /**< the key that the elements came from, or that has the wrong type */
     uint64_t removed; /**< the number of elements that were taken */
@@ -166,7 +167,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_move_wait(blitzdb *db,
                                                                     blitzdb_element_fn see, void *user,
                                                                     blitzdb_outcome *outcome_out);
 
-/** Where a stream is read. */
+/** The position from which a stream is read. */
 enum blitzdb_stream_start {
     /** Entries that are added from now on (`$`). In a consumer group: entries not yet delivered (`>`). */
     BLITZDB_STREAM_START_NEW = 0,
