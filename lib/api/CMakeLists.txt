@@ -1,4 +1,4 @@
-# The public calls, a file a topic.
+# Most of the public calls, with one file for each topic.
 target_sources(
     blitzdb_internal
     PRIVATE db_options.c

@@ -121,7 +121,7 @@ static void copy_windows(struct field_update *update) {
     }
 }
 
-/** Runs one operation on the copy that starts with the first byte of its field. */
+/** Runs one operation on `copy`, which points to the copy of the field's first byte. */
 static blitzdb_bitfield_result run_operation(const blitzdb_bitfield *field, uint8_t *copy,
                                              bool *has_changed) {
     const struct bzd_bits_type type = type_of(field);

@@ -55,7 +55,7 @@ struct bit_query {
     blitzdb_bitmap_range range;
     uint64_t offset;
     bool bit;
-    int64_t result; /**< starts as the result for an absent key */
+    int64_t result; /**< initially the result for an absent key */
 };
 
 static blitzdb_status read_bit(void *user, struct bzd_slice string) {

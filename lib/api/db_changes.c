@@ -28,7 +28,7 @@ blitzdb_status blitzdb_changes_snapshot(blitzdb *db, blitzdb_changes_fn fn, void
 
 static blitzdb_status read_changes(struct bzd_core *core, struct bzd_feed *feed, uint32_t wait_ms) {
     if (feed->position == 0)
-        return BLITZDB_NOT_FOUND; /* This is the position of a replica without a snapshot. */
+        return BLITZDB_NOT_FOUND; /* A replica without a snapshot has position 0. */
     struct bzd_log_mark end = bzd_log_await(&core->log, feed->position, wait_ms);
     if (feed->position > end.position)
         return BLITZDB_NOT_FOUND;

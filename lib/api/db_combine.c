@@ -279,7 +279,8 @@ static int plan_edit(void *user, const blitzdb_element *member) {
         edit.kind = BZD_EDIT_REMOVE;
         edit.element.score = 0;
     } else if (old != NULL) {
-        edit.element.score = aggregate(job, member->score, old->score); /* The largest source comes last. */
+        /* The largest source is aggregated last. */
+        edit.element.score = aggregate(job, member->score, old->score);
         if (edit.element.score == old->score)
             return BLITZDB_OK;
     }
@@ -295,8 +296,8 @@ static bool is_target(const struct combining *job, const struct source *source) 
 /**
  * Makes the result a copy of `base`.
  *
- * The copy shares its pages only if it will replace `base`. A snapshot stores each key in full, so a database
- * with many keys that share pages would need far more memory after a restart than its limit allows.
+ * The copy shares pages with `base` only if `base` is the target. A snapshot stores each key in full, so a
+ * database with many keys that share pages would need far more memory after a restart than its limit allows.
  */
 static blitzdb_status copy_base(struct combining *job, const struct source *base) {
     blitzdb_status status = BLITZDB_OK;
@@ -309,18 +310,19 @@ static blitzdb_status copy_base(struct combining *job, const struct source *base
     return status;
 }
 
-/** Turns the copy of `base` into the result. It keeps the delta if `base` is the target. */
+/** Turns the copy of `base` into the result. The edits are kept in `delta` only if `base` is the target. */
 static int edit_copy(struct combining *job, const struct source *base) {
     struct bzd_buffer *edits = &job->delta;
-    /* A member that several sources have needs one edit with all of its scores. Other edits may be repeated.
-     */
+    /* In a union with scores, a member of several sources needs a single edit that combines all its scores.
+     * In the other cases, a repeated edit is harmless. */
     const bool aggregates = job->options.kind == BLITZDB_UNION && has_scores(job->result);
     int answer = show_sources(job, base, aggregates ? unite : plan_edit);
     for (size_t i = 0; i < job->members.count && answer == 0; i++)
         answer = plan_edit(job, &job->members.elements[i]);
     if (answer == 0 && edits->size > 0)
         answer = bzd_value_replay(job->result, bzd_slice_of(edits->data, edits->size));
-    /* The store is a write even if no member changes. Its record needs an edit, so it repeats one member. */
+    /* Storing the result counts as a write even if no member changes. The log record needs at least one edit,
+     * so an existing member is written again. */
     if (answer == 0 && edits->size == 0)
         answer = bzd_value_save(job->result, &(uint64_t){0}, 1, edits);
     if (!is_target(job, base))

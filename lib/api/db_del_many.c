@@ -28,7 +28,7 @@ static blitzdb_status run(const struct bzd_call *call, blitzdb *inside) {
 }
 
 /**
- * Deletes in a transaction of its own. The transaction finds the keys by their index, whereas a bzd_call
+ * Deletes the keys in a new transaction. That transaction finds each key by its index, whereas a bzd_call
  * would hash each key twice.
  */
 static blitzdb_status delete_alone(blitzdb *db, size_t count, const blitzdb_key keys[],

@@ -95,7 +95,10 @@ static blitzdb_status make(struct derivation *job) {
     return status;
 }
 
-/** Checks that the result fits, and logs it in advance unless its delta will be logged. No key is locked. */
+/**
+ * Checks that the result fits in the memory limit, and logs it in advance unless its delta will be logged. No
+ * key is locked.
+ */
 static blitzdb_status prepare(struct derivation *job) {
     if (!bzd_assignment_can_fit(&job->result, job->db))
         return BLITZDB_MEMORY_LIMIT;

@@ -33,10 +33,10 @@ blitzdb_status blitzdb_history_stats(blitzdb *db, int64_t *since_ms_out, uint64_
     return BLITZDB_OK;
 }
 
-/** The arguments of a listing, or of a restore if `out_path` is set. */
+/** The arguments of a call that lists a history, or that restores one if `out_path` is set. */
 struct request {
     const char *path, *out_path;
-    blitzdb_history_point *first, *last; /**< For a restore, both point to the point to restore. */
+    blitzdb_history_point *first, *last; /**< For a restore, both are the target point. */
 };
 
 static bool is_path(const char *path) {

@@ -11,7 +11,7 @@
 
 enum {
     HLL_SPARSE_SIZE_DEFAULT = 3000,
-    HLL_MERGE_GAP = 64 /* a merge may change most registers, and thousands of ranges would be slow */
+    HLL_MERGE_GAP = 64 /* a merge may change most registers; thousands of patches would be slow */
 };
 
 /* -- Writing ----------------------------------------------------------------------------------------- */
@@ -223,8 +223,8 @@ static blitzdb_status cache_estimate(struct hll_write *write) {
     blitzdb_status status = load_target(write);
     if (status != BLITZDB_OK)
         return status;
-    /* This gap joins all changed bytes of the cached count into one patch, so the write cannot fail halfway.
-     */
+    /* Setting this gap joins all changed bytes of the cached count into one patch, so the write cannot fail
+     * halfway. */
     write->gap = sizeof(int64_t);
     write->has_changed = bzd_hll_cached(write->hll.bytes) < 0;
     if (write->has_changed)

@@ -1,5 +1,6 @@
-/** Creates, drops and describes indexes. An index is declared last, so a failed creation leaves nothing
- * behind. */
+/**
+ * Creates, drops and describes indexes. The declaration is stored last, so a failed creation leaves no trace.
+ */
 #include <blitzdb/format.h>
 
 #include "api/db_index_alias.h"

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What the other calls on indexes need from the calls of alias.h.
+ * @brief Removes an index's declaration together with its aliases (alias.h), when the index is dropped.
  */
 #ifndef BZD_DB_INDEX_ALIAS_H
 #define BZD_DB_INDEX_ALIAS_H

@@ -1,4 +1,4 @@
-/** Registers the callback that is told when a key is created, expires or is evicted. */
+/** Registers the callback that is called when a key is created, expires or is evicted. */
 #include "store/key_events.h"
 
 #include "write/section.h"

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The shared steps of calls that change more than single keys.
+ * @brief The steps that are shared by the calls that lock the whole database.
  */
 #ifndef BZD_DB_KEYSPACE_H
 #define BZD_DB_KEYSPACE_H

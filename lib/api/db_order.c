@@ -1,7 +1,7 @@
 /**
  * The calls of order.h: turning the key order on or off, and scanning a range atomically.
  *
- * The order tree alone serves a scan if no values are wanted and nothing can expire. Otherwise all shards are
+ * A scan reads only the order tree if no values are wanted and nothing can expire. Otherwise all shards are
  * locked.
  */
 #include "api/db_order.h"
@@ -24,7 +24,7 @@ blitzdb_status bzd_key_range_read(const blitzdb_key_range *given, blitzdb_key_ra
     if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *range))
         return BLITZDB_INVALID;
     if (given != NULL)
-        memmove(range, given, given->struct_size); /* For memcpy(), gcc emits a slow string instruction. */
+        memmove(range, given, given->struct_size); /* gcc compiles memcpy() to a slow instruction. */
     range->struct_size = sizeof *range;
     if (range->limit == 0)
         range->limit = SIZE_MAX;
@@ -36,7 +36,7 @@ blitzdb_status bzd_key_range_read(const blitzdb_key_range *given, blitzdb_key_ra
     return is_valid ? BLITZDB_OK : BLITZDB_INVALID;
 }
 
-/** Moves one bound of a walk to `key`, if the key is given and that narrows the range. */
+/** Moves the low or high bound of a walk to `key`, unless `key` is NULL or the range would become wider. */
 static void narrow_walk(struct bzd_key_walk *walk, struct bzd_slice key, bool is_high, bool is_left_out) {
     const struct bzd_key_bound bound = {key,
                                         is_high == is_left_out ? BZD_KEY_BOUND_BEFORE : BZD_KEY_BOUND_AFTER};

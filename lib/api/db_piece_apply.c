@@ -1,4 +1,4 @@
-/** Applies a piece (piece_format.h) as an ordinary write of edits or patches. */
+/** Applies one part of a transferred value (piece_format.h) as an ordinary write of edits or patches. */
 #include "api/piece_format.h"
 #include "collections/request.h"
 #include "write/patch.h"

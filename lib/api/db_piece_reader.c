@@ -1,6 +1,6 @@
 /**
- * The reader of piece.h. A collection is compared with its read view of the previous pass
- * (types/value_diff.h).
+ * The reader of piece.h, which sends a large value in parts and later sends only what has changed. A
+ * collection is compared with its read view of the previous pass (types/value_diff.h).
  *
  * A string gets no read view, because the next writer would have to copy all of it under the lock. The reader
  * instead keeps a keyed hash of each chunk that it has sent, and reads the string again in each pass.
@@ -13,7 +13,7 @@
 
 enum {
     CHUNK_BYTES_MAX = 4096,
-    WINDOWS_PER_PIECE = 16, /* One call reads at most this many times the size of a piece from a string. */
+    WINDOWS_PER_PIECE = 16, /* One call reads at most this many pieces' worth of a string's bytes. */
 };
 
 struct blitzdb_piece_reader {
@@ -69,7 +69,9 @@ void blitzdb_piece_reader_destroy(blitzdb_piece_reader *reader) {
 
 /* -- Looking at the key ------------------------------------------------------------------------------ */
 
-/** What the key holds, and a copy of a part of its string if that part exists. */
+/**
+ * The type and size of the key's value, and a copy of one range of it if it is a string that is long enough.
+ */
 struct window {
     size_t offset, size;
     uint8_t *bytes;
@@ -122,7 +124,7 @@ static blitzdb_status begin_string(blitzdb_piece_reader *reader, size_t size) {
     return BLITZDB_OK;
 }
 
-/** Returns BUSY if the key no longer has the type of the pass. */
+/** Begins a pass over a collection. Returns BUSY if the key no longer has the type that the pass expects. */
 static blitzdb_status begin_collection(blitzdb_piece_reader *reader) {
     struct blitzdb_value view;
     blitzdb_status status =

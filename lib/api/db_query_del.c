@@ -14,7 +14,7 @@ struct query_deletion {
 
 /**
  * Deletes a key if it still has the entry that a query has matched. Otherwise it returns CONDITION_FAILED.
- * The address is enough to tell, because an open view keeps its entries from being changed or freed.
+ * Comparing addresses is enough, because an open view keeps its entries from being changed or freed.
  */
 static blitzdb_status delete_if_unchanged(const struct bzd_call *call, blitzdb *inside) {
     const struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->target);

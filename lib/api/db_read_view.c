@@ -49,7 +49,9 @@ static blitzdb_status copy_attachments(blitzdb_read_view *view) {
     return BLITZDB_OK;
 }
 
-/** Tells the fast path of a SET whether it has to save entries for views. Every shard is locked for writing.
+/**
+ * Makes SET leave its fast path while a view is open, because old entries must then be saved. The caller has
+ * locked every shard for writing.
  */
 static void choose_write_path(struct bzd_core *core) {
     for (unsigned i = 0; i < BZD_FAST_PATHS; i++)
@@ -209,8 +211,8 @@ static blitzdb_status show_block(const blitzdb_read_view *view, const uint8_t *b
 }
 
 /**
- * Passes the entries of a batch to `fn` as long as the status is OK. It drops the references that the entries
- * hold in any case.
+ * Passes the entries of a batch to `fn` as long as the status is OK. The references that the entries hold are
+ * dropped even after a failure.
  */
 static blitzdb_status show_batch(const blitzdb_read_view *view, const struct bzd_buffer *batch,
                                  blitzdb_status status, blitzdb_read_view_fn fn, void *user) {

@@ -14,7 +14,7 @@ static blitzdb_status copy_range(void *range, size_t count, blitzdb *const sourc
         status = bzd_rank_range_find(source, range, 0, &ranks);
     if (status != BLITZDB_OK || ranks.count == 0)
         return status;
-    ranks.backwards = false; /* The bulk load then gets the members in ascending order. */
+    ranks.backwards = false; /* The bulk load needs the members in ascending order. */
     members.expected_count = ranks.count;
     bzd_value_init(copy, copy->trees->home, source->type);
     status = bzd_rank_range_show(source, &ranks, bzd_members_append, &members);

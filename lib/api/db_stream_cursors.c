@@ -27,7 +27,7 @@ static bool has_entries_after(const struct bzd_value *stream, blitzdb_stream_id 
 static bool is_idle(const struct bzd_value *stream, const struct bzd_stream_group *group,
                     const blitzdb_stream_reader *reader, const blitzdb *db) {
     struct bzd_stream_consumer consumer;
-    /* Through a handle that cannot write, the delivery has to report the error. */
+    /* A handle that cannot write is never idle, because the delivery must report that error. */
     const bool may_write =
         db->scope == NULL && db->section != NULL && db->section->kind != BLITZDB_SECTION_READS;
     return may_write && !has_entries_after(stream, group->last_id) &&
@@ -110,7 +110,7 @@ static blitzdb_status read_all(struct bzd_operation *operation, blitzdb *db) {
     bool has_result = false;
     /* With a single stream, the delivery itself fails if the group is missing, so no check is needed. */
     const bool checks_first = operation->key_count > 1 || call->options.reader == NULL || db->scope != NULL;
-    /* Most streams of a poll have nothing new. Each of the others sets bit (index mod 64). */
+    /* Most polled streams have no new entries. Each stream that must be read sets bit (index mod 64). */
     uint64_t busy_bits = !checks_first;
     for (size_t i = 0; checks_first && i < operation->key_count; i++) {
         bool is_skipped = false;

@@ -22,7 +22,7 @@ struct look {
     bzd_block name;
     bzd_block hash; /**< the hash is in the low half */
     struct bzd_shard *shard;
-    bzd_ref ref; /**< the entry that find() has returned */
+    bzd_ref ref; /**< the entry that find() found */
 };
 
 static INLINE bool is_name(size_t key_size) {
@@ -38,7 +38,7 @@ BZD_WITH_AES static INLINE struct look begin(const struct blitzdb *db, const str
                                              struct bzd_shard *const *shards, const void *key,
                                              size_t key_size) {
     struct look look;
-    if (is_name(key_size)) { /* This is known at compile time. */
+    if (is_name(key_size)) { /* The branch is chosen at compile time. */
         look.name = bzd_block_load_fresh_ends(key, key_size);
         look.hash = bzd_hash_name(&fast_path->name_key, look.name, key_size);
     } else {
@@ -183,7 +183,7 @@ static __attribute__((noinline)) uint64_t append_shared(struct bzd_log *log, uns
     return append(log, keyspace, key, value);
 }
 
-/** Tells the read views and compression that a value is about to be overwritten. */
+/** Notifies the read views and the compressor that a value is about to be overwritten. */
 static __attribute__((noinline)) void before_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_shard_before_edit(shard, hash, ref);
     bzd_shard_mark_overwritten(shard, ref);
@@ -256,7 +256,8 @@ general:
 
 BZD_WITH_AES static __attribute__((noinline)) blitzdb_status
 set_logged(blitzdb *db, const void *key, size_t key_size, const void *value, size_t value_size) {
-    if (LIKELY(is_name(key_size))) /* Each kind of key gets its own compiled copy. */
+    /* The two calls let the compiler specialize set_over() for each kind of key. */
+    if (LIKELY(is_name(key_size)))
         return set_over(db, key, key_size, value, value_size, true, true);
     SAY(is_long(key_size));
     return set_over(db, key, key_size, value, value_size, true, true);

@@ -91,7 +91,10 @@ struct string_predicate {
     void *user;
 };
 
-/** Asks the predicate in the call's `results` about a key that is absent or holds a string. */
+/**
+ * Calls the predicate in the call's `results`, and returns true if it accepts the key. The key is absent or
+ * holds a string.
+ */
 static bool is_accepted(const struct bzd_call *call, const struct bzd_txn_key *txn_key) {
     const struct string_predicate *predicate = call->results;
     const blitzdb_view_entry entry =

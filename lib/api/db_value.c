@@ -47,7 +47,7 @@ blitzdb_status blitzdb_value_freeze(blitzdb *db, const void *key, size_t key_siz
     return status;
 }
 
-/** The `arguments` of a store through a transaction or a batch. */
+/** The `arguments` of the call that stores a value through a transaction or a batch. */
 struct value_store {
     struct bzd_assignment assignment;
     bool replaces;
@@ -101,7 +101,7 @@ blitzdb_status blitzdb_value_store(blitzdb *db, const void *key, size_t key_size
         return store_in_scope(db, bzd_slice_of(key, key_size),
                               &(struct value_store){assignment, flags == BLITZDB_COPY_REPLACE});
     if (flags != BLITZDB_COPY_REPLACE && blitzdb_exists(db, key, key_size) == BLITZDB_OK)
-        return BLITZDB_CONDITION_FAILED; /* This is checked before anything is logged. */
+        return BLITZDB_CONDITION_FAILED; /* Fail early, before anything is logged. */
     bzd_assignment_prepare(&assignment, db);
     status =
         bzd_assignment_store(&assignment, db, bzd_slice_of(key, key_size), flags == BLITZDB_COPY_REPLACE);
@@ -111,7 +111,10 @@ blitzdb_status blitzdb_value_store(blitzdb *db, const void *key, size_t key_size
 
 /* -- Copies ------------------------------------------------------------------------------------------ */
 
-/** Stages a copy. `assignment` holds an earlier state of the source, if that was logged in advance. */
+/**
+ * Stages a copy of the key `from` to the key `to`. If the source was logged in advance, `assignment` holds
+ * the source's state at that time.
+ */
 static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_txn_key *from, struct bzd_txn_key *to,
                                  struct bzd_assignment *assignment, unsigned flags) {
     if (!from->present)
@@ -138,9 +141,9 @@ static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_txn_key *from, 
 }
 
 /**
- * A running snapshot needs the source of a COPY record as it was at the time of the copy. If the snapshot has
- * no room for another read view, this takes a read view of the source and logs its contents in advance
- * instead.
+ * Logs the source of a copy in advance if a snapshot is running and has no room for another read view. A COPY
+ * record cannot be used then, because the snapshot would have to keep the source as it was at the time of the
+ * copy.
  */
 static void prepare_copy(const blitzdb *db, const struct bzd_txn_key *from,
                          struct bzd_assignment *assignment) {

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Hands the value of an entry to a caller, and decompresses it if necessary. Its shard is locked.
+ * @brief Passes the value of an entry to a caller, decompressed if necessary. The entry's shard must be
+ *     locked.
  */
 #ifndef BZD_ENTRY_READ_H
 #define BZD_ENTRY_READ_H

@@ -10,7 +10,10 @@
 
 enum { RECORDS_AT_ONCE = 64 };
 
-/** Applies a valid keyspace map, and notifies the handles and watches. The caller has locked every shard. */
+/**
+ * Applies a record that holds a valid keyspace map, and notifies the handles and watches. The caller has
+ * locked every shard.
+ */
 static __attribute__((cold)) void change_map(struct bzd_core *core, const struct bzd_record *record) {
     uint16_t before[BLITZDB_KEYSPACES_MAX];
     const unsigned count = core->keyspace_count;
@@ -209,8 +212,8 @@ static bool check_joined(const struct bzd_store *store, struct bzd_slice joined,
 }
 
 /**
- * Applies a change of `count` records. The first is a JOIN record, which stands for the parts that were
- * logged before it.
+ * Applies a change of `count` records. The first is a JOIN record, which refers to the parts that were logged
+ * before it.
  */
 static __attribute__((cold)) blitzdb_status apply_joined(struct bzd_core *core, struct bzd_cursor *records,
                                                          uint64_t count) {
@@ -283,8 +286,8 @@ static blitzdb_status apply_next(struct bzd_core *core, struct bzd_cursor *recor
 }
 
 /**
- * Compresses values to make room for the next records, which may arrive faster than maintenance compresses.
- * No key is evicted, because a replica never evicts.
+ * Compresses values to make room for the next records, which may arrive faster than maintenance can compress
+ * values. A replica never evicts keys.
  */
 static void compress_before(struct bzd_core *core, struct bzd_slice payload) {
     if (core->replica.complete_to == 0)

@@ -36,7 +36,9 @@ blitzdb_status bzd_scoped_get(blitzdb *db, const void *key, size_t key_size, voi
     return status;
 }
 
-/** Checks all keys first, so that a call is refused before it has returned any of them. */
+/**
+ * Checks all keys of a read in advance, so that the read cannot be refused after it has returned some keys.
+ */
 static blitzdb_status check_keys(const blitzdb *db, size_t count, const void *const keys[],
                                  const size_t key_sizes[]) {
     blitzdb_status status =

@@ -3,7 +3,7 @@
 #include "collections/call.h"
 #include "write/change.h"
 
-/** The `arguments` of these calls. Their `more` is the value, or the bytes to write. */
+/** The `arguments` of these calls. The value, or the bytes to write, are passed in the call's `more`. */
 struct key_write {
     enum {
         KEY_WRITE_SET,
