@@ -1,4 +1,4 @@
-# Bytes and numbers; knows nothing of databases.
+# Byte strings, encodings, checksums, hashes and numbers. Nothing here depends on the database.
 target_sources(
     blitzdb_internal
     PRIVATE status.c

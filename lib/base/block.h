@@ -151,7 +151,7 @@ BZD_WITH_AES static inline bzd_block bzd_block_load_ends(const uint8_t *from, si
 
 /**
  * Does the same as bzd_block_load_ends() for bytes that the caller has just written, as is usual for keys. A
- * wide load would wait until all these writes have left the processor's store buffer, and they in turn wait
+ * wide load would wait until all these writes have left the processor's store buffer, and those writes wait
  * for every earlier lookup. The load of a single byte is served directly from the store buffer.
  */
 BZD_WITH_AES static inline bzd_block bzd_block_load_fresh_ends(const uint8_t *from, size_t size) {

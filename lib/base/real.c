@@ -5,7 +5,10 @@
 #include <math.h>
 #include <stdlib.h>
 
-/** Parses up to 15 digits with an optional point. The division has exact operands, so it rounds correctly. */
+/**
+ * Parses up to 15 digits with an optional decimal point. The result is correctly rounded, because both
+ * operands of the division are exact.
+ */
 static bool parse_short(const char *text, size_t size, double *number_out) {
     const size_t first = size > 0 && text[0] == '-' ? 1 : 0;
     if (size == first || size - first > 15)

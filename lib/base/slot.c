@@ -11,8 +11,8 @@ static struct bzd_slice hashed_part(struct bzd_slice key) {
 }
 
 /**
- * The polynomial x^16 + x^12 + x^5 + 1 has so few terms that shifts and XORs can process a whole byte without
- * a lookup table.
+ * Computes the CRC without a lookup table. The polynomial x^16 + x^12 + x^5 + 1 has so few terms that shifts
+ * and XORs can process a whole byte.
  */
 unsigned bzd_slot_of(struct bzd_slice key) {
     const struct bzd_slice part = hashed_part(key);
