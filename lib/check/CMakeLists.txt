@@ -1,4 +1,4 @@
-# Damaged directories, read to their ends.
+# Checks and salvages damaged database directories.
 target_sources(
     blitzdb_internal
     PRIVATE check.c
