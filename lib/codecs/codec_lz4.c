@@ -7,7 +7,7 @@
 #include "os/symbols.h"
 
 enum {
-    LZ4_DICTIONARY_BYTES = 64 * 1024, /* LZ4 cannot refer to more. */
+    LZ4_DICTIONARY_BYTES = 64 * 1024, /* LZ4 cannot refer further back than this. */
     LZ4_HIGH_LEVEL = 4,               /* Higher levels save only about 1 % more. */
     WINDOW_ROOM = 8192, /* The bytes that follow the dictionary in a window; see decompress_lz4(). */
 };
@@ -35,7 +35,7 @@ struct lz4_functions {
 
 struct lz4_dictionary {
     struct lz4_functions lz4;
-    void *loaded[LZ4_HIGH + 1]; /**< streams that have loaded the dictionary, and are only copied */
+    void *loaded[LZ4_HIGH + 1]; /**< streams with the dictionary loaded; each compression uses a copy */
     struct bzd_context_pool pools[LZ4_CONTEXTS];
     size_t size;
     char bytes[LZ4_DICTIONARY_BYTES];
@@ -129,8 +129,8 @@ static char *take_window(struct lz4_dictionary *dictionary) {
 }
 
 /**
- * LZ4 decodes much faster if the output directly follows the dictionary. For a small value, which refers
- * mostly to the dictionary, that gains more than the extra copy costs.
+ * Decompresses a value. A small value is decoded directly after a copy of the dictionary and then copied out,
+ * because LZ4 decodes much faster if the output follows the dictionary in memory.
  */
 static size_t decompress_lz4(void *handle, const void *compressed, size_t compressed_size, void *value_out,
                              size_t size) {
@@ -141,7 +141,7 @@ static size_t decompress_lz4(void *handle, const void *compressed, size_t compre
         compressed, to, (int)compressed_size, window != NULL ? WINDOW_ROOM : (int)size,
         window != NULL ? window : dictionary->bytes, (int)dictionary->size);
     if (window != NULL) {
-        memmove(value_out, to, size); /* For memcpy(), gcc emits a slow string instruction. */
+        memmove(value_out, to, size); /* gcc compiles memcpy() to a slow string instruction. */
         free_memory(bzd_context_pool_return(&dictionary->pools[LZ4_WINDOW], window));
     }
     return result == (int)size ? size : 0;

@@ -146,8 +146,8 @@ static void *train_zstd(void *user, const void *samples, const size_t sizes[], s
 }
 
 /**
- * Writes the headers of a frame that has one compressed block (RFC 8878, section 3.1.1). They follow from the
- * size of the block, so a small value is stored without them.
+ * Writes the headers of a frame that has one compressed block (RFC 8878, section 3.1.1). They can be computed
+ * from the size of the block, so a small value is stored without them.
  */
 static void put_headers(uint8_t headers_out[HEADERS_SIZE], size_t block_size) {
     enum { NO_OPTIONAL_FIELDS = 0, WINDOW_OF_1_MIB = 10 << 3, LAST_AND_COMPRESSED = 1 | 2 << 1 };

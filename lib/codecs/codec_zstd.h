@@ -14,7 +14,7 @@ const blitzdb_codec *bzd_codec_zstd_load(void);
 
 /**
  * Trains a dictionary of at most `size_max` bytes into `bytes_out`, and returns its size. If libzstd is
- * missing or cannot train on the samples, the bytes are the first samples themselves.
+ * missing or cannot train on the samples, the first samples themselves are used as the dictionary.
  */
 size_t bzd_codec_zstd_train(const void *samples, const size_t sizes[], size_t count, char *bytes_out,
                             size_t size_max);
