@@ -1,4 +1,4 @@
-# The calls on one collection: how it is found, read and edited, then the public calls, a file a header.
+# The calls on hashes, sets, sorted sets and lists, and the code that they share to read and edit a collection.
 target_sources(
     blitzdb_internal
     PRIVATE reading.c

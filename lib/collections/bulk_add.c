@@ -2,7 +2,7 @@
 
 #include "collections/db_collection_write.h"
 
-/* The waiting elements take at most about this much memory. A larger element is not copied. */
+/* The buffered elements take at most about this much memory. A larger element is not copied. */
 enum { WAITING_BYTES_MAX = 1 << 20 };
 
 void bzd_bulk_add_begin(struct bzd_bulk_add *bulk, blitzdb *value, uint32_t type) {

@@ -9,7 +9,7 @@
 
 #include "write/core.h"
 
-/** The elements that wait to be added. bzd_bulk_add_end() must follow bzd_bulk_add_begin(). */
+/** A buffer of elements that have yet to be added. Every bzd_bulk_add_begin() needs a bzd_bulk_add_end(). */
 struct bzd_bulk_add {
     blitzdb *value;
     uint32_t type;
@@ -26,10 +26,12 @@ void bzd_bulk_add_begin(struct bzd_bulk_add *bulk, blitzdb *value, uint32_t type
  * blitzdb_collection_add(). The element must not have expired.
  */
 blitzdb_status bzd_bulk_add_element(struct bzd_bulk_add *bulk, const blitzdb_element *element);
-/** Adds the waiting elements now. It returns the same statuses as bzd_bulk_add_element(). */
+/** Adds the buffered elements now. It returns the same statuses as bzd_bulk_add_element(). */
 blitzdb_status bzd_bulk_add_flush(struct bzd_bulk_add *bulk);
-/** Adds the waiting elements if `status` is OK, frees the buffers, and returns the first failure. It accepts
- * a zeroed structure. */
+/**
+ * Adds the buffered elements if `status` is OK, frees the buffers, and returns the first failure. It accepts
+ * a zeroed structure.
+ */
 blitzdb_status bzd_bulk_add_end(struct bzd_bulk_add *bulk, blitzdb_status status);
 
 #endif

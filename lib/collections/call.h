@@ -15,11 +15,11 @@
  * the caller's memory. A batch has no `results`: there the public function returns OK and writes no result,
  * and any other status of `run` makes the commit fail.
  *
- * A caller's transaction goes on after a failed call, so `run` checks first and stages last. If it stages in
- * several steps and a later one fails, it returns through bzd_call_fail_halfway().
+ * A caller's transaction continues after a failed call, so `run` checks first and stages last. If it stages
+ * in several steps and a later one fails, it returns through bzd_call_fail_halfway().
  *
  * A function that only reads needs none of this: blitzdb_view(), blitzdb_derive() and the functions of
- * reading.h work through the handle of a transaction, and tell the handle of a batch why they refuse it.
+ * reading.h work through the handle of a transaction, and refuse the handle of a batch with an error message.
  */
 #ifndef BZD_CALL_H
 #define BZD_CALL_H
@@ -60,7 +60,9 @@ static inline struct bzd_txn_key *bzd_call_txn_key(const blitzdb *inside, const 
     return bzd_scope_txn_key(inside->scope, key->keyspace, bzd_slice_of(key->data, key->size));
 }
 
-/** Returns `status`. Unless it is OK, the commit of a caller's transaction will fail with it too. */
+/**
+ * Returns `status`. If that is a failure, it also makes the commit of the caller's transaction fail with it.
+ */
 static inline blitzdb_status bzd_call_fail_halfway(const blitzdb *inside, blitzdb_status status) {
     if (status != BLITZDB_OK && inside->scope->failure != NULL)
         *inside->scope->failure = status;

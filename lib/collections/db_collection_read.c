@@ -39,7 +39,7 @@ blitzdb_status blitzdb_collection_length(blitzdb *db, const void *key, size_t ke
 static blitzdb_status find_ranks(struct bzd_reading *reading, const blitzdb_range *range,
                                  struct bzd_rank_range *ranks_out) {
     const struct bzd_tree *tree = reading->value.trees;
-    /* Counting the expired elements may read the whole collection. */
+    /* Counting the expired elements may read the whole collection, so take a read view if it is large. */
     if (bzd_tree_due_ms(tree->home.heap, tree->root) <= reading->now_ms)
         bzd_reading_expect(reading, bzd_value_count(&reading->value));
     return bzd_rank_range_find(&reading->value, range, reading->now_ms, ranks_out);

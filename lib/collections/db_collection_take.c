@@ -31,7 +31,7 @@ static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_req
     return status == BLITZDB_OK ? take_ranks(editing, request, &ranks) : status;
 }
 
-/** Works like run_take(), but returns BUSY if the removal would hold the lock for long. */
+/** Works like run_take(), but returns BUSY if the removal would hold the lock for too long. */
 static blitzdb_status run_take_few(struct bzd_editing *editing, const struct bzd_request *request) {
     struct bzd_rank_range ranks;
     blitzdb_status status = find_ranks(&editing->value, request->range, &ranks);
@@ -41,9 +41,9 @@ static blitzdb_status run_take_few(struct bzd_editing *editing, const struct bzd
                                                                : take_ranks(editing, request, &ranks);
 }
 
-/** A removal from a copy. */
+/** The state of a removal that is made on a copy of the collection. */
 struct removal {
-    struct bzd_request request; /**< replaces the collection with the copy */
+    struct bzd_request request; /**< the request that replaces the collection with the copy */
     struct bzd_value before, after;
     struct bzd_rank_range ranks;
 };

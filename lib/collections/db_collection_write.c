@@ -107,7 +107,8 @@ blitzdb_status blitzdb_collection_remove(blitzdb *db, const void *key, size_t ke
 
 blitzdb_status bzd_remove_one(blitzdb *db, struct bzd_slice key, unsigned type, struct bzd_slice name) {
     const blitzdb_element element = {.data = name.data, .size = name.size};
-    blitzdb_outcome outcome = {.removed = 1}; /* A batch does not write the outcome. */
+    /* A batch leaves `outcome` as it is, so the call then returns OK. */
+    blitzdb_outcome outcome = {.removed = 1};
     blitzdb_status status = blitzdb_collection_remove(db, key.data, key.size, type, 1, &element, &outcome);
     return status == BLITZDB_OK && outcome.removed == 0 ? BLITZDB_NOT_FOUND : status;
 }

@@ -101,8 +101,8 @@ static int32_t judge(struct bzd_editing *editing, const blitzdb_element *old, in
 }
 
 /**
- * Returns true if a change of the field's expiry should use an edit that omits the value. That is so for a
- * large value, if the log format allows it.
+ * Returns true if a change of the field's expiry should use an edit that omits the value. Such an edit is
+ * used for a large value, if the log format allows it.
  */
 static bool leaves_value(const struct bzd_editing *editing, const blitzdb_element *field) {
     const struct bzd_txn *txn = editing->subject.txn;

@@ -81,7 +81,8 @@ blitzdb_status blitzdb_set_pop(blitzdb *db, const void *key, size_t key_size, ui
 }
 
 /**
- * Takes the member for a move. If `flags` is set, the target is the same set, so the member is not removed.
+ * Removes the member from the source set of a move, and keeps a copy in `taken`. If `flags` is set, the
+ * target is the same set, so the member is not removed.
  */
 static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_request *request) {
     struct bzd_slice name = bzd_element_name(request->elements);

@@ -2,8 +2,9 @@
  * @file
  * @brief Replaces a collection with an edited copy of itself, and logs only the edits, which are the *delta*.
  *
- * A result under another key is logged in full. As a COPY and an EDIT record, it would share its source's
- * pages after a replay, and a salvage that has lost an earlier change of the source would skip the EDIT.
+ * A result that is stored under another key is logged in full, and not as a COPY record followed by an EDIT
+ * record. After a replay of those records, the result would share pages with its source. Also, a salvage that
+ * has lost an earlier change of the source would skip the EDIT.
  */
 #ifndef BZD_DELTA_H
 #define BZD_DELTA_H

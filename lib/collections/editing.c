@@ -96,7 +96,7 @@ static inline bool may_edit_in_place(const struct bzd_editing *editing) {
 }
 
 /*
- * While a read view of the database is open, a call with several edits works on a copy. The view's memory
+ * Refuses to edit a stored collection in place while a read view of the database is open. The view's memory
  * accounting assumes that a write in place copies only one root-to-leaf path.
  */
 bool bzd_editing_allows_in_place(const struct bzd_editing *editing) {
@@ -477,9 +477,9 @@ static blitzdb_status stage_target(struct bzd_editing *to, struct bzd_move *move
 }
 
 /*
- * A key that the move creates or deletes is staged first. A key that stays is edited in place, once the
- * commit can no longer fail. If both keys are edited in place, only the first edit (the insert) can need
- * memory.
+ * The order of the steps makes the move atomic. A key that the move creates or deletes is staged first. A key
+ * that exists before and after the move is edited in place, once the commit can no longer fail. If both keys
+ * are edited in place, only the first edit (the insert) can need memory.
  */
 blitzdb_status bzd_editing_move(struct bzd_editing *from, struct bzd_editing *to, struct bzd_move *move) {
     struct bzd_txn *txn = from->subject.txn;

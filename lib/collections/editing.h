@@ -5,9 +5,9 @@
  * In general the edits are applied to a copy-on-write copy of the collection, which is staged at the end.
  * Most calls make a single edit, which is atomic by itself, so it is applied *in place* once its record has
  * room. The same holds for a PUT with *piggybacked* edits, which follow it and cannot fail because they need
- * no memory. Several edits are also made in place if they all add new elements, which can be removed again
- * without allocating, if they all remove elements from pages that are not shared, or as put_in_place.h
- * describes.
+ * no memory. Several edits are also made in place in three cases. They may all add new elements, which can be
+ * removed again without allocating. They may all remove elements from pages that are not shared. The third
+ * case is described in put_in_place.h.
  */
 #ifndef BZD_EDITING_H
 #define BZD_EDITING_H
@@ -28,7 +28,10 @@ enum { BZD_PIGGYBACKS_MAX = 2, BZD_EDITING_ROOM = 256 };
 struct bzd_editing {
     struct bzd_subject subject;
     struct bzd_core *core;
-    /** The collection with the edits so far. It has a type if the caller named one. */
+    /**
+     * The collection with the edits applied so far. Even if it is empty, it has the type that the caller
+     * named.
+     */
     struct bzd_value value;
     bool has_read_view;      /**< `value` is retained, so edits copy the pages that they change. */
     struct bzd_buffer edits; /**< the encoded edits so far, if they are logged */
@@ -70,8 +73,8 @@ const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_
 int bzd_editing_keep(void *editing, const blitzdb_element *element);
 
 /**
- * Applies an edit, as the `apply` of type.h does. With `is_last`, the caller promises that no further edit
- * follows, and that nothing after this edit can fail.
+ * Applies an edit, like the function `apply` in types/type.h. With `is_last`, the caller promises that no
+ * further edit follows, and that nothing after this edit can fail.
  */
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last);
@@ -81,12 +84,12 @@ blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_e
  */
 blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *load);
 /**
- * Queues an edit to be applied right after the next one, and borrows its bytes. The next edit must not change
- * this edit's `rank`, and must be a PUT if it is the call's last edit.
+ * Queues an edit to be applied right after the next edit. The queued edit's bytes are borrowed. The next edit
+ * must not change the queued edit's `rank`, and must be a PUT if it is the call's last edit.
  *
- * The queued edit is a PUT of an item that keeps its size and is not a blob or, if it is the last one queued,
- * a CUT of one item. It must not affect the second tree (types/type.h). Returns false if piggybacking does
- * not help here; the caller then applies the edit itself.
+ * The queued edit must be a PUT of an item that keeps its size and is not a blob. The last queued edit may
+ * also be a CUT of one item. Neither may affect the second tree (types/type.h). Returns false if piggybacking
+ * does not help here; the caller then applies the edit itself.
  */
 bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *edit);
 /**
@@ -107,7 +110,7 @@ blitzdb_status bzd_editing_remove_ranks(struct bzd_editing *editing, const uint3
 /** Drops all elements. Further edits may follow only if the removal was logged. */
 void bzd_editing_clear(struct bzd_editing *editing);
 /**
- * Records a CUT as the call's only edit, and replaces the collection with `result`. That is a copy of the
+ * Records a CUT as the call's only edit, and replaces the collection with `result`. `result` is a copy of the
  * collection to which the caller has already applied the CUT.
  */
 blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank, uint64_t count,

@@ -27,7 +27,7 @@ static uint64_t *find_slot(const struct bzd_members *members, struct bzd_slice n
     }
 }
 
-/** Doubles the capacity at least once. The elements and the slots share one allocation. */
+/** Grows the array to at least twice its capacity. The elements and the slots share one allocation. */
 static blitzdb_status grow(struct bzd_members *members, bool has_table) {
     enum { CAPACITY_MIN = 16 };
     const struct bzd_members old = *members;

@@ -3,7 +3,10 @@
 #include "types/type_hash.h"
 #include "types/type_sorted_set.h"
 
-/* Two names with the same hash waste the attempt. With PUTS_MAX names, that happens in 0.2 % of the calls. */
+/*
+ * If two names have the same hash, the call starts again on a copy. With PUTS_MAX names, that happens in 0.2
+ * % of the calls.
+ */
 enum { PUTS_MAX = 4096, STACK_PUTS_MAX = 128, SLOTS_FOR_PUT = 4 };
 
 /** A blob that no page refers to. It holds the old or the new version of a field of a hash. */
@@ -143,8 +146,9 @@ blitzdb_status bzd_put_reversibly(struct bzd_editing *editing, const struct bzd_
 }
 
 /**
- * Returns the change of a score that is to end in step `n`. A removal outdates the bookmarks after it, so
- * members that seem to be in ascending order are removed from last to first.
+ * Returns the score change to finish in step `n`. Removing a member invalidates the saved positions
+ * (bookmarks) of the members after it. If the members appear to be in ascending order, they are therefore
+ * processed from last to first.
  */
 static const struct bzd_score_change *nth_to_end(const union unfinished all[], size_t count, size_t n) {
     const bool ascends =
@@ -194,11 +198,14 @@ static bool suits_request(struct bzd_editing *editing, const struct bzd_request 
            bzd_editing_find(editing, bzd_element_name(request->elements), &found) != NULL;
 }
 
-/** `room` must have space for one ::unfinished and SLOTS_FOR_PUT hashes for each element of the request. */
+/**
+ * Runs the edits in place, and finishes or undoes them. `room` must have space for one ::unfinished and
+ * SLOTS_FOR_PUT hashes for each element of the request.
+ */
 static blitzdb_status run_puts(struct bzd_editing *editing, const struct bzd_request *request,
                                blitzdb_status (*run)(struct bzd_editing *, const struct bzd_request *),
                                void *room) {
-    struct bzd_puts puts; /* It is not zeroed, because that would be slow. */
+    struct bzd_puts puts; /* Zeroing the whole structure would be slow. */
     puts.count = puts.unfinished_count = 0;
     puts.unfinished = room;
     puts.slot_count = SLOTS_FOR_PUT * request->count;

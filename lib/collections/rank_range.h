@@ -13,7 +13,7 @@ struct bzd_rank_range {
     uint64_t count;
     bool backwards;
     uint64_t expired; /**< the expired elements of the collection, which have no rank */
-    int64_t now_ms;   /**< the time by which they have expired */
+    int64_t now_ms;   /**< the time against which expiries are checked */
 };
 
 /** Checks a caller's range, which may be NULL, and fills in the defaults. It may return INVALID. */

@@ -8,7 +8,7 @@
 #include "collections/scope.h"
 
 struct bzd_reading {
-    struct bzd_value value;  /**< It has no type if the key is absent. */
+    struct bzd_value value;  /**< Its type is NULL if the key is absent. */
     int64_t now_ms;          /**< 0 if no element has an expiry */
     struct bzd_rwlock *lock; /**< the lock that is held for this reading, or NULL */
     bool has_read_view;

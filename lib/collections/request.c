@@ -30,7 +30,7 @@ static inline blitzdb_status run(const struct bzd_request *request, struct bzd_e
     return bzd_editing_end(editing, status == BLITZDB_OK ? request->run(editing, request) : status);
 }
 
-/** Passes the results to the caller if `status` is OK, and returns `status`. */
+/** Passes the results to the caller if `status` is OK, frees the taken elements, and returns `status`. */
 static blitzdb_status deliver(const struct bzd_request *request, struct bzd_editing *editing,
                               blitzdb_status status) {
     const struct bzd_results *results = &request->results;
@@ -89,7 +89,7 @@ static blitzdb_status submit_in_scope(const struct bzd_request *request, const b
 
 blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db, const void *key,
                                   size_t key_size) {
-    struct bzd_txn_key txn_key; /* It is not zeroed, because the transaction fills it in. */
+    struct bzd_txn_key txn_key; /* The transaction fills this in, so it is not zeroed. */
     struct bzd_txn txn;
     struct bzd_editing editing;
     txn_key.key = bzd_slice_of(key, key_size);
@@ -110,8 +110,8 @@ blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db
 }
 
 /**
- * Adds the element that was taken. If the target is the source, the key keeps its expiry, even if it had no
- * other element.
+ * Adds the element that a move has taken to the target key. If the target is the source, the key keeps its
+ * expiry, even if it had no other element.
  */
 static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taking, struct bzd_txn_key *to,
                                 int64_t expire_at_ms) {
@@ -190,8 +190,8 @@ static __attribute__((cold)) blitzdb_status move_in_scope(const struct bzd_reque
 }
 
 /**
- * The fast path for moving a job between queues, which copies no page. Returns CONDITION_FAILED if it does
- * not apply.
+ * Moves an element between two keys without copying pages, which speeds up job queues. Returns
+ * CONDITION_FAILED if this fast path does not apply.
  */
 static blitzdb_status move_in_place(const struct bzd_request *take, const struct bzd_request *put,
                                     struct bzd_editing *taking, struct bzd_txn *txn) {

@@ -25,7 +25,8 @@ struct bzd_scope {
     struct bzd_txn *txn;
     const struct bzd_distinct *keys; /**< the keys of `txn`, or NULL if it has a single key */
     /**
-     * Receives the reason why the commit must fail. It is NULL if a failed call ends the transaction anyway.
+     * Receives the status with which the commit must fail. It is NULL if a failed call ends the transaction
+     * anyway.
      */
     blitzdb_status *failure;
     blitzdb_batch *batch;
@@ -39,7 +40,7 @@ struct bzd_scope {
 struct blitzdb_value {
     struct bzd_value value; /**< holds a reference to its trees */
     int64_t now_ms;         /**< the fixed time against which expiries are checked */
-    bool passes_limit;      /**< It was created in a section that has lifted the memory limit. */
+    bool passes_limit;      /**< The value was created in a section that ignores the memory limit. */
     struct bzd_scope scope;
     struct blitzdb handle;
 };
