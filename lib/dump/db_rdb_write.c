@@ -1,4 +1,4 @@
-/** Writes one key of an RDB file, in pieces. */
+/** Writes one key of an RDB file, and passes the bytes to a callback in chunks. */
 #include "collections/scope.h"
 #include "dump/stream_write.h"
 

@@ -82,7 +82,10 @@ static void put_string(struct conversion *self, uint64_t size) {
     put_text(self, "\"");
 }
 
-/** The tag of a typed array has the bits 010fsell: floating, signed, little endian, and the size. */
+/**
+ * Converts a typed array (RFC 8746) to a JSON array. Its tag has the bits 010fsell: floating point, signed,
+ * little endian, and two bits for the size.
+ */
 static void put_typed_array(struct conversion *self, uint64_t tag) {
     enum { BFLOAT16 = 0x10000 }; /* a private tag */
     const bool is_real = tag == BFLOAT16 || (tag >= 84 && tag <= 86);

@@ -79,7 +79,7 @@ static struct bzd_slice take_listpack_content(struct bzd_rdb_cursor *cursor, int
         *number_out = (int64_t)kind;
     } else if (kind < 0xC0) {
         return bzd_rdb_take_bytes(cursor, kind & 0x3F);
-    } else if (kind < 0xF0) { /* an integer of 13 bits, or a size of 12 */
+    } else if (kind < 0xF0) { /* The item is a 13-bit integer, or a string with a 12-bit size. */
         uint64_t bits = (kind & 0x1F) << 8 | bzd_rdb_take_byte(cursor);
         if (kind >= 0xE0)
             return bzd_rdb_take_bytes(cursor, bits);

@@ -38,13 +38,13 @@ struct bzd_rdb_packed {
 /** Reads the header of a packed string. The bytes are borrowed. */
 void bzd_rdb_packed_begin(struct bzd_rdb_packed *packed, enum bzd_rdb_form form, struct bzd_slice bytes);
 
-/** Returns true if another item follows. Otherwise the cursor's status tells whether the string was valid. */
+/** Returns true if another item follows. If not, the cursor's status shows whether the string was valid. */
 bool bzd_rdb_packed_has_more(struct bzd_rdb_packed *packed);
 
 /** Returns the next item. An integer is returned as its digits. */
 struct bzd_slice bzd_rdb_packed_take(struct bzd_rdb_packed *packed, struct bzd_rdb_scratch *scratch);
 
-/** Decodes an item of any size for bzd_rdb_packed_take_integer(). */
+/** The general path of bzd_rdb_packed_take_integer(), which decodes an item of any size. */
 uint64_t bzd_rdb_packed_decode_integer(struct bzd_rdb_cursor *cursor);
 
 /** Returns the next item of a listpack, which must be an integer or its digits, modulo 2^64. */

@@ -35,7 +35,7 @@ struct bzd_rdb_output {
     const blitzdb_rdb_key *key;
     blitzdb_rdb_output_fn receive;
     void *user;
-    char *buffer; /**< has ::BZD_RDB_OUTPUT_SIZE bytes; a larger one is allocated only under `defers_flush` */
+    char *buffer; /**< ::BZD_RDB_OUTPUT_SIZE bytes; only `defers_flush` makes a payload allocate more */
     bool is_canceled;
 };
 
@@ -89,7 +89,7 @@ void bzd_rdb_payload_flush(struct bzd_rdb_payload *payload);
 /** Frees the buffer. Later writes are ignored. */
 void bzd_rdb_payload_discard(struct bzd_rdb_payload *payload);
 
-/* These functions write the pieces of a value. */
+/* These functions write the parts of a value. */
 void bzd_rdb_put_bytes(struct bzd_rdb_payload *payload, const void *data, size_t size);
 void bzd_rdb_put_number(struct bzd_rdb_payload *payload, uint64_t number, unsigned size);
 void bzd_rdb_put_length(struct bzd_rdb_payload *payload, uint64_t length);

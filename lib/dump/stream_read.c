@@ -18,7 +18,8 @@ struct rdb_reader {
     struct bzd_buffer list;    /* the field list of the latest entry (streams/rows.h) */
     struct bzd_buffer pending; /* the ::bzd_stream_pending entries of the group */
     uint64_t consumer;         /* A group numbers its consumers from 1, and 0 means none. */
-    const struct bzd_stream_pending *greatest_owned; /* the consumer's greatest entry so far in `pending` */
+    /* the entry in `pending` with the consumer's greatest id so far */
+    const struct bzd_stream_pending *greatest_owned;
     blitzdb_stream_info info;
     struct bzd_slice group;
     uint64_t group_number; /* A new stream numbers its groups from 0. */
@@ -203,7 +204,10 @@ static uint64_t take_pending(struct rdb_reader *reader) {
     return 1;
 }
 
-/** Reads the pending entries of a group, sorts them unless they came in order, and returns their number. */
+/**
+ * Reads the pending entries of a group, sorts them unless they are already in order, and returns their
+ * number.
+ */
 static uint64_t take_all_pending(struct rdb_reader *reader) {
     reader->pending.size = 0;
     const uint64_t count = take_each(reader, take_pending);
@@ -247,7 +251,9 @@ static uint64_t take_all_owned(struct rdb_reader *reader) {
     return count;
 }
 
-/** Adds the rows of the pending entries. No id is repeated, because each entry has found one owner by its id.
+/**
+ * Adds the rows of the pending entries. No id is repeated, because each entry was found by its id and given
+ * one owner.
  */
 static void put_all_pending(struct rdb_reader *reader) {
     const struct bzd_stream_pending *all = (void *)reader->pending.data;

@@ -15,7 +15,7 @@ struct rdb_writer {
     const blitzdb_dump_options *options;
     unsigned version;
     uint32_t nodes;
-    bool has_ambiguous_size; /* Redis 8.8 and older versions disagree on how to encode some item's size. */
+    bool has_ambiguous_size; /* An item has a size that Redis 8.8 encodes differently from older versions. */
     struct {
         blitzdb_stream_id id;
         struct bzd_slice list;         /* the field list of its first entry, borrowed from the stream */
@@ -224,8 +224,10 @@ static void put_entries_and_ids(struct rdb_writer *writer, const blitzdb_stream_
     }
 }
 
-/** Iterates over the group's pending rows or, if `consumer` is not NULL, over that consumer's ids. Returns
- * their number. */
+/**
+ * Sets `rows_out` to the group's pending rows or, if `consumer` is not NULL, to that consumer's ids. Returns
+ * their number.
+ */
 static uint64_t select_pending(const struct rdb_writer *writer, const struct bzd_stream_consumer *consumer,
                                struct bzd_rows *rows_out) {
     bzd_rows_of_pending(rows_out, writer->stream, writer->group.number, consumer, BZD_ID_MIN, BZD_ID_MAX);
@@ -254,7 +256,10 @@ static void put_time(struct rdb_writer *writer, int64_t time_ms) {
     bzd_rdb_put_number(writer->to, (uint64_t)(is_replayed ? writer->options->replayed_ms : time_ms), 8);
 }
 
-/** Returns the number of pending entries that must be given to a consumer, because the version needs one. */
+/**
+ * Returns the number of unowned pending entries that must be assigned to a consumer. RDB versions before 14
+ * require every pending entry to have one.
+ */
 static uint64_t count_orphans(const struct rdb_writer *writer) {
     return writer->version < BLITZDB_RDB_REDIS_8_8 ? bzd_rows_left(&writer->unowned) : 0;
 }
@@ -340,7 +345,10 @@ static void choose_version(struct rdb_writer *writer, const blitzdb_stream_info 
     }
 }
 
-/** This function is not inlined, because addressing the large writer on the stack would take more code. */
+/**
+ * Writes the whole stream. It is not inlined, because addressing the large writer on the stack would take
+ * more code.
+ */
 static __attribute__((noinline)) void put_stream(struct rdb_writer *writer) {
     static const uint8_t encodings[] = {[BLITZDB_RDB_REDIS_5] = BZD_RDB_STREAM,
                                         [BLITZDB_RDB_REDIS_7] = BZD_RDB_STREAM_2,
@@ -351,7 +359,7 @@ static __attribute__((noinline)) void put_stream(struct rdb_writer *writer) {
     struct bzd_rdb_payload *to = writer->to;
     blitzdb_stream_info info = bzd_rows_info(writer->stream);
     choose_version(writer, &info);
-    /* The nodes are counted first for an output, because bytes that were passed to it cannot be patched. */
+    /* When writing to an output callback, count the nodes first, because flushed bytes cannot be patched. */
     if ((writer->options->flags & BLITZDB_DUMP_WITHOUT_ENTRIES) != 0)
         info = (blitzdb_stream_info){.added = info.added};
     else if (to->output != NULL)
