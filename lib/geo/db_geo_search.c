@@ -82,7 +82,9 @@ static bool place_area(struct geo_search *search, const struct bzd_value *set) {
     return true;
 }
 
-/** Matches at the same distance stay in the order in which they were found. */
+/**
+ * Compares two matches by sort key. Matches at the same distance stay in the order in which they were found.
+ */
 static int compare_matches(const void *first, const void *second) {
     const struct geo_match *a = first, *b = second;
     if (a->sort_key != b->sort_key)
@@ -207,7 +209,8 @@ static blitzdb_status visit_key(struct geo_search *search, const blitzdb *db, st
     blitzdb_status status = bzd_reading_begin(&reading, db, key, BLITZDB_TYPE_SORTED_SET);
     if (status != BLITZDB_OK)
         return status;
-    if (!only_counts) /* A search does too much work per member to run under the key's lock. */
+    /* Force a read view, because a search does too much work per member to hold the key's lock. */
+    if (!only_counts)
         bzd_reading_expect(&reading, BZD_FEW_ELEMENTS + 1);
     if (bzd_value_count(&reading.value) > 0)
         status = !place_area(search, &reading.value) ? BLITZDB_NOT_FOUND

@@ -140,7 +140,7 @@ static int depth_for(const struct bzd_area *area) {
     return depth;
 }
 
-/** The degrees that an area spans in one direction, and the strip of its center. */
+/** The range of longitudes or latitudes that an area spans, and the strip that contains its center. */
 struct geohash_span {
     struct geohash_strip strip;
     double min, max;
