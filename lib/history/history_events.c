@@ -16,11 +16,11 @@ enum {
 
 struct listing {
     uint64_t deletions_min;
-    uint64_t first;              /**< Events before this position cannot be undone. */
+    uint64_t first;              /**< Events before this position cannot be undone by a restore. */
     uint64_t copied_at;          /**< the position of the last change that copied a key */
     blitzdb_history_event burst; /**< the burst's windows before `window`; unused if `count` is 0 */
     blitzdb_history_event window;
-    bool is_large;              /**< A window of `burst` has enough deletions. */
+    bool is_large;              /**< At least one window of `burst` has `deletions_min` deletions or more. */
     int64_t window_ms, last_ms; /**< the times of the first and the last deletion in `window` */
 };
 
@@ -141,7 +141,8 @@ static void visit(struct bzd_walk *walk, const struct bzd_record *record, uint64
         return;
     if (bzd_record_is_copy(record->type))
         listing->copied_at = position;
-    else if (record->type == BZD_RECORD_DEL && position != listing->copied_at) /* A rename is skipped. */
+    /* A DEL in the same change as a COPY is a rename. */
+    else if (record->type == BZD_RECORD_DEL && position != listing->copied_at)
         visit_deletion(walk, record, position);
     else if (record->type == BZD_RECORD_EDIT)
         visit_edits(walk, record, position);

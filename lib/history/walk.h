@@ -28,8 +28,9 @@ typedef void (*bzd_walk_visit_fn)(struct bzd_walk *walk, const struct bzd_record
 struct bzd_walk {
     const char *dir;
     /* The caller sets these fields before a run. */
-    uint64_t target;         /**< No change that ends after this position is applied. */
-    bzd_walk_visit_fn visit; /**< If this is set, the store gets no keys, but only the keyspace map. */
+    uint64_t target; /**< No change that ends after this position is applied. */
+    /** If this is set, no keys are loaded into the store, but only the keyspace map. */
+    bzd_walk_visit_fn visit;
     void *user;
     /* These fields are the state of a run. */
     bool has_store, has_loaded, has_reached_target;

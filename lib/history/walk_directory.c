@@ -109,7 +109,7 @@ static blitzdb_status read_segment(struct bzd_walk *walk, uint64_t start, uint64
     if (fault == NULL)
         status = read_groups(walk, &segment, end);
     else if (end != UINT64_MAX ||
-             segment.file.size > BZD_WAL_SEGMENT_HEADER_SIZE) /* A half-created segment is no error. */
+             segment.file.size > BZD_WAL_SEGMENT_HEADER_SIZE) /* A half-created last segment is valid. */
         status = bzd_file_reader_corrupt(&segment.file, 0, fault, &walk->error);
     bzd_wal_segment_close(&segment);
     return status;
