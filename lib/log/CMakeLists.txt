@@ -1,4 +1,4 @@
-# The files of the log: segments, records, group commit.
+# The write-ahead log (WAL): its segment files, group commit and the change feed.
 target_sources(
     blitzdb_internal
     PRIVATE wal_segment.c

@@ -116,7 +116,7 @@ void bzd_frame_buffer_trim(struct bzd_log *log, struct bzd_buffer *buffer, size_
     clear_frame_buffer(log, buffer, keep);
 }
 
-/** Frees the large buffers of a log that has nothing to propose. It first releases the log's mutex. */
+/** Releases the mutex of a log that has nothing to propose, and then frees the log's large buffers. */
 static void trim_and_unlock(struct bzd_log *log, struct bzd_proposal *proposal) {
     struct bzd_buffer unused = {.env = log->env};
     if (log->promised == 0 && log->collecting.capacity > BZD_LOG_KEPT_BYTES)

@@ -26,7 +26,7 @@ struct bzd_proposal {
 };
 
 /**
- * Makes the log accept records when this member becomes the leader. All earlier records are treated as
+ * Makes the log accept records when this database becomes the leader. All earlier records are treated as
  * committed. The caller has locked every shard.
  */
 void bzd_consensus_log_lead(struct bzd_log *log);
@@ -57,10 +57,10 @@ size_t bzd_consensus_log_read(struct bzd_log *log, struct bzd_proposal *proposal
 
 /**
  * Empties the buffer of a frame that was proposed or applied. A large buffer keeps its memory while large
- * frames are frequent, because taking new pages costs much more than copying a frame.
+ * frames are frequent, because allocating new pages costs much more than copying a frame.
  */
 void bzd_frame_buffer_clear(struct bzd_log *log, struct bzd_buffer *buffer);
-/** Empties such a buffer when the frames pause, and frees it if its capacity exceeds `keep`. */
+/** Empties a frame buffer when no frames are pending, and frees it if its capacity exceeds `keep`. */
 void bzd_frame_buffer_trim(struct bzd_log *log, struct bzd_buffer *buffer, size_t keep);
 
 /**

@@ -34,7 +34,7 @@ struct bzd_frame {
     uint32_t previous_link;
     uint32_t link;
     const uint8_t *database_id;
-    struct bzd_wal_group group; /**< Its field `durable` is not used. */
+    struct bzd_wal_group group; /**< `group.durable` is not used. */
 };
 
 /** Returns the log position after a frame. */

@@ -47,7 +47,9 @@ static bool changes_no_key(enum bzd_record_type type) {
     return type == BZD_RECORD_BATCH || type == BZD_RECORD_PART || type == BZD_RECORD_FORGET;
 }
 
-/** Notes the key of each record. Returns false if the records may also affect other keys. */
+/**
+ * Records the position for the key of each record. Returns false if the records may also affect other keys.
+ */
 static bool note_keys(struct bzd_key_positions *positions, struct bzd_slice records, uint64_t position) {
     struct bzd_record record;
     for (struct bzd_cursor cursor = bzd_cursor_over(records); bzd_cursor_left(&cursor) > 0;) {

@@ -24,7 +24,7 @@ struct bzd_key_positions *bzd_key_positions_create(const blitzdb_env *env,
                                                    const struct bzd_hash_key *hash_key);
 /** Sets all bounds to 0. No thread may append to the log during the call. */
 void bzd_key_positions_reset(struct bzd_key_positions *positions);
-/** Notes that `count` encoded records, which form one change, end at a position. */
+/** Records `position` as the end of a change, which consists of `count` encoded records. */
 void bzd_key_positions_note(struct bzd_key_positions *positions, struct bzd_slice records, uint32_t count,
                             uint64_t position);
 uint64_t bzd_key_positions_get(const struct bzd_key_positions *positions, struct bzd_slice key);
