@@ -1,4 +1,4 @@
-# Where blocks come from.
+# The arena allocator.
 target_sources(
     blitzdb_internal
     PRIVATE arena_region.c

@@ -12,7 +12,7 @@ enum {
     TRIM_REGIONS = 4,   /* regions examined for idle pages in one call */
     SWEEP_REGIONS = 64, /* regions examined by bzd_arena_trim(), which stops after SWEEP_BYTES */
     SWEEP_BYTES = 256 * 1024,
-    READY_NS = 1000000000, /* Pre-faulted regions are unmapped after this time without a new run. */
+    READY_NS = 1000000000, /* Pre-faulted regions are unmapped if no run is allocated for this long. */
     /*
      * A search through the regions is worthwhile only if the idle bytes exceed this fraction (1/1024) of the
      * bytes in use.

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Tells AddressSanitizer which bytes of a region are in use. In other builds, it does nothing.
+ * @brief Marks the unused bytes of a region for AddressSanitizer. In other builds, it does nothing.
  *
  * To the sanitizer, a region is one valid mapping. So the arena poisons each run when it creates it, and
  * unpoisons a block for as long as the block is allocated. The sanitizer then reports an access to any other
