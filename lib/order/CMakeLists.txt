@@ -1,2 +1,2 @@
-# Keys in order: a tree with shared prefixes for each keyspace that wants one.
+# The optional tree of sorted keys. Each ordered keyspace has a B+tree with prefix compression.
 target_sources(blitzdb_internal PRIVATE key_node.c key_tree.c orders.c)

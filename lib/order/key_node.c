@@ -56,7 +56,7 @@ void bzd_key_cell_count(const struct bzd_key_cell *cell, struct bzd_heap *heap, 
 }
 
 /**
- * Returns a key without its first `skipped` bytes. `bytes` and `size` are the rest of the key's cell after
+ * Returns a key without its first `skipped` bytes. `bytes` and `size` describe the key's cell, also without
  * those bytes.
  */
 static struct bzd_slice rest_of_key(const struct bzd_heap *heap, const uint8_t *bytes, size_t size,

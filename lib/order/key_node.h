@@ -32,7 +32,7 @@ struct bzd_key_node {
 
 /** A cell that was copied out of a node, including its prefix. */
 struct bzd_key_cell {
-    size_t size; /**< This excludes the link that follows. It is above ::BZD_KEY_INLINE for a long key. */
+    size_t size; /**< The size without the link. It exceeds ::BZD_KEY_INLINE for a long key. */
     uint8_t bytes[BZD_KEY_INLINE + sizeof(bzd_ref) + BZD_KEY_STRIDE];
 };
 

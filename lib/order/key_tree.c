@@ -20,7 +20,7 @@ static bool follows_key(const struct bzd_heap *heap, struct bzd_key_node *leaf, 
     return bzd_slice_compare(bzd_key_cell_key(&cell, heap), key) == 0;
 }
 
-/** Reads the separator key for the cells from `index` on. Between leaves it is as short as possible. */
+/** Reads the separator key for the cells from `index` on. For a leaf, it is shortened as far as possible. */
 static void read_separator(struct bzd_key_node *node, unsigned index, struct bzd_key_cell *cell_out) {
     struct bzd_key_cell before;
     bzd_key_node_read(node, index - 1, &before);
@@ -64,7 +64,7 @@ static bool prepare_key_root(struct bzd_key_tree *tree) {
     bzd_put_u64(tree->root, ref);
     if (old != 0)
         (void)bzd_key_node_put(tree->heap, tree->root, 0,
-                               &empty); /* Every new node has room for this cell. */
+                               &empty); /* This cannot fail, because every new node has room for one cell. */
     return true;
 }
 
@@ -140,7 +140,7 @@ void bzd_key_tree_remove(struct bzd_key_tree *tree, struct bzd_slice key) {
         bzd_key_node_replace(tree->heap, tree->root, bzd_load_u64(bzd_key_node_link(root, 0)));
 }
 
-/** Frees the nodes below a link until `*leaves_left` is 0. The link to each node that is gone becomes 0. */
+/** Frees the nodes below a link until `*leaves_left` is 0. The link to each freed node is set to 0. */
 static void free_keys_below(struct bzd_heap *heap, uint8_t *link, size_t *leaves_left) {
     struct bzd_key_node *node = load_key_node(heap, link);
     struct bzd_key_cell cell;

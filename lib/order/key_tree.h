@@ -19,8 +19,8 @@ struct bzd_key_tree {
 };
 
 /**
- * An iteration over the keys between two positions (`struct bzd_key_bound`). The starting position is not
- * read after the first key has been passed to `fn`.
+ * An iteration over the keys between two positions (`struct bzd_key_bound`). The starting bound is no longer
+ * used once the first key has been passed to `fn`.
  */
 struct bzd_key_walk {
     struct bzd_key_bound low, high;

@@ -22,7 +22,7 @@ struct bzd_orders {
     _Atomic uint64_t map_version; /**< the keyspace map's version when the trees were assigned */
     _Atomic uint32_t next_shard;  /**< the shard in which sorting continues */
     _Atomic bool is_wanted[BLITZDB_KEYSPACES_MAX]; /**< indexed by selected keyspace */
-    /* guarded by `lock` */
+    /* These fields are guarded by `lock`. */
     unsigned sorted_keyspace; /**< the stored keyspace (see store/keyspaces.h) that is being sorted */
     uint64_t next_bucket;     /**< the scan cursor in that shard's table */
     bool is_unsorted[BLITZDB_KEYSPACES_MAX];
@@ -54,7 +54,7 @@ void bzd_orders_choose(struct bzd_orders *orders, unsigned selected, bool is_wan
  */
 blitzdb_status bzd_orders_sort(struct bzd_orders *orders, size_t steps, bool locks);
 
-/** Sorts for a few milliseconds at most, and returns true if there is more to do. */
+/** Does a few milliseconds of sorting at most, and returns true if there is more to do. */
 static inline bool bzd_orders_upkeep(struct bzd_orders *orders) {
     return bzd_orders_sort(orders, 256, true) == BLITZDB_BUSY;
 }
