@@ -1,4 +1,4 @@
-# The outside world: files, clock, memory and locks. Only *_posix.c call the system.
+# Files, clocks, memory and locks. Only the *_posix.c files make system calls.
 target_sources(
     blitzdb_internal
     PRIVATE env_posix.c

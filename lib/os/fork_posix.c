@@ -12,8 +12,10 @@ struct wiped {
     size_t size;
 };
 
-/* This state is global, because fork handlers apply to the whole process. If this library is unloaded, the C
- * library removes the handlers. */
+/*
+ * This state is global, because fork handlers apply to the whole process. If this library is unloaded, libc
+ * removes the handlers.
+ */
 static pthread_once_t once = PTHREAD_ONCE_INIT;
 static bool has_handlers; /* constant after `once` */
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
@@ -68,7 +70,7 @@ static struct wiped *take(const void *memory) {
 }
 
 void bzd_fork_forget(const void *memory) {
-    if (mappings == NULL) /* This is always the case on systems that wipe the memory themselves. */
+    if (mappings == NULL) /* The list is always empty on systems that wipe the memory themselves. */
         return;
     (void)pthread_mutex_lock(&mutex);
     struct wiped *wiped = take(memory);

@@ -25,8 +25,8 @@ void bzd_mapping_destroy(void *memory, size_t size);
  */
 void bzd_mapping_discard(void *memory, size_t size);
 /**
- * Faults in the pages that lie completely within a range, which costs half as much as one fault for each.
- * It changes no byte, and does nothing before Linux 5.14.
+ * Faults in the pages that lie completely within a range, at half the cost of faulting them in one by one. It
+ * changes no byte, and does nothing before Linux 5.14.
  */
 void bzd_mapping_prefault(void *memory, size_t size);
 

@@ -128,8 +128,8 @@ void bzd_mapping_discard(void *memory, size_t size) {
 void bzd_mapping_prefault(void *memory, size_t size) {
     enum {
         POPULATE_WRITE = 23, /* MADV_POPULATE_WRITE, which older C libraries do not define */
-        /* The range is faulted in piece by piece, because other threads cannot map or unmap memory during a
-         * call. */
+        /* The range is faulted in in chunks, because other threads cannot map or unmap memory during a call.
+         */
         PIECE_SIZE = 1024 * 1024,
     };
     for (size_t done = 0; done < size; done += PIECE_SIZE)

@@ -3,12 +3,12 @@
 #include "os/spin_mutex.h"
 
 /*
- * A lock is usually held for less time than it takes to sleep and be woken, so a thread first spins for some
- * tens of microseconds. If that is not enough, the holder has probably been descheduled. The waiters must
- * then sleep so that the holder gets a processor; if they only yielded, they would use up their time slices.
- * A batch holds its locks for longer than a single write, and the limit is chosen to outlast a small batch.
- * If two threads had to sleep for each batch, together they would have half the throughput of a single
- * thread. Spinning ends earlier if another thread has already given up and queued.
+ * The limits of spinning. A lock is usually held for less time than it takes to sleep and be woken, so a
+ * thread first spins for some tens of microseconds. If that is not enough, the holder has probably been
+ * descheduled. The waiters then sleep, so that the holder gets a processor. Yielding instead would use up
+ * their time slices. The limit is long enough to outlast a small batch, because two threads that slept for
+ * each batch would together have half the throughput of one. Spinning ends earlier if another thread has
+ * already queued.
  */
 enum { TRIES_MAX = 2000, QUEUED_TRIES = 40 };
 
@@ -48,7 +48,7 @@ static void wait_in_queue(struct bzd_rwlock *lock, bool (*enter)(struct bzd_rwlo
     int cancel = bzd_cancel_disable();
     bzd_mutex_acquire(&lock->waiters->mutex);
     (void)atomic_fetch_or_explicit(&lock->state, BZD_RWLOCK_QUEUE, memory_order_relaxed);
-    while (!enter(lock)) /* The loop is needed because an earlier post may be left over. */
+    while (!enter(lock)) /* A wakeup may be left over from earlier, so the loop tries again. */
         bzd_wakeup_wait(&lock->waiters->left);
     bzd_mutex_release(&lock->waiters->mutex);
     bzd_cancel_restore(cancel);

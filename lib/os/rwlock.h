@@ -31,7 +31,7 @@ enum {
 /** The queue of the threads that wait for a lock. */
 struct bzd_rwlock_waiters {
     struct bzd_mutex mutex; /**< held by the first thread of the queue */
-    struct bzd_wakeup left; /**< posted when the lock may have become free for the first thread */
+    struct bzd_wakeup left; /**< posted when the lock is released, to wake the first thread */
 };
 
 struct bzd_rwlock {

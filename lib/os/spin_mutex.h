@@ -23,7 +23,7 @@ struct bzd_spin_mutex {
     _Atomic uint32_t state;     /**< comes last, so that it can share a cache line with what it guards */
 };
 
-/** Tells the processor that this thread waits for another one. */
+/** Hints to the processor that this thread is in a spin loop. */
 static inline void bzd_spin_pause(void) {
 #if defined(__x86_64__) || defined(__i386__)
     __builtin_ia32_pause();

@@ -3,7 +3,7 @@
 #include <dlfcn.h>
 #include <string.h>
 
-/* With weak references, a program needs no -ldl, and a static program links without the dynamic loader. */
+/* These references are weak, so that a program needs no -ldl, and also links without the dynamic loader. */
 #pragma weak dlopen
 #pragma weak dlsym
 
