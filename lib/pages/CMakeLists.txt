@@ -1,4 +1,4 @@
-# What collections are made of: packed pages under a tree, shared until one side writes.
+# The copy-on-write B+trees of packed pages in which collections are stored.
 target_sources(
     blitzdb_internal
     PRIVATE heap.c

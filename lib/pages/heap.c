@@ -11,7 +11,7 @@ enum { LARGE_BLOCK_MIN = 4096, MAPPED_BLOB_MIN = 512 * 1024 + 1, SURPLUS_UNIT = 
 /* A smaller block has too few pages to be worth a system call. */
 enum { PREFAULT_MIN = 64 * 1024 };
 
-/** What one call has freed. */
+/** The work that one call has done so far to free blocks. */
 struct freeing {
     struct bzd_heap *heap;
     unsigned blocks;
@@ -83,8 +83,8 @@ void *bzd_heap_alloc_to_fill(struct bzd_heap *heap, unsigned arena, size_t size,
         return bzd_heap_alloc(heap, arena, size, ref_out);
     const uint64_t held_before = held_bytes(heap);
     void *block = bzd_heap_alloc(heap, arena, size, ref_out);
-    /* A block that reuses freed memory has its pages already. Another thread can make this test wrong, which
-     * costs only time. */
+    /* Prefault only if the arenas grew, because reused memory already has its pages. Another thread can make
+     * this test wrong, which costs only time. */
     if (block != NULL && held_bytes(heap) >= held_before + PREFAULT_MIN)
         bzd_mapping_prefault(block, filled);
     return block;

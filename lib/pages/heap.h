@@ -34,12 +34,12 @@ struct bzd_dictionary;
 struct bzd_string_buffer;
 
 struct bzd_heap {
-    /* constant after init */
-    struct bzd_arena *arenas; /**< ::BZD_HEAP_ARENAS of them, borrowed */
+    /* These fields are constant after init. */
+    struct bzd_arena *arenas; /**< a borrowed array of ::BZD_HEAP_ARENAS arenas */
     const struct bzd_hash_key *hash_key;
     struct bzd_dictionary *dictionaries; /**< borrowed; see types/compressed.h */
     struct bzd_mutex mutex;
-    /* changed under `mutex` */
+    /* These fields are changed under `mutex`. */
     _Atomic bzd_ref dropped;
     uint64_t dropped_count;         /**< the nodes that are in the list `dropped` or are being freed */
     _Atomic uint64_t pending_trees; /**< trees that have had nodes dropped since `dropped_count` was last 0 */
@@ -50,7 +50,7 @@ struct bzd_heap {
     _Atomic uint64_t buffer_bytes;
     _Atomic uint64_t spare_bytes; /**< including `buffer_bytes` */
     _Atomic uint64_t spare_bytes_max, buffer_bytes_max;
-    /* atomic */
+    /* These fields are atomic and need no lock. */
     _Atomic unsigned spare_round;
     struct bzd_compact_limit hash_limit, set_limit;
 };
@@ -142,9 +142,9 @@ void bzd_heap_keep_spare(struct bzd_heap *heap, struct bzd_spare block);
  */
 void bzd_heap_free_spares(struct bzd_heap *heap, bool only_old);
 /**
- * Sets the size limits of the spares and the string buffers. `memory_limit` is 0 if memory is not limited.
- * `reclaimed` says that a write frees spares when it needs their memory, and the spares may then take a
- * larger share of the limit.
+ * Sets the size limits of the spares and the string buffers. `memory_limit` is 0 if memory is not limited. If
+ * `reclaimed` is true, a write frees spares when it needs their memory, so the spares may take a larger share
+ * of the limit.
  */
 void bzd_heap_limit_spares(struct bzd_heap *heap, uint64_t memory_limit, bool reclaimed);
 

@@ -3,9 +3,10 @@
  * @brief An *intset* is a tree that consists of one page of distinct integers, in ascending order.
  *
  * Each integer is stored as its distance from a base, and all distances have the same number of bits (frame
- * of reference encoding). The integers are not items of the page. A place therefore decodes one at a time,
- * and shows it as an item of integer_item.h that is padded to its full size. Such a tree can be read by rank,
- * copied and freed like any other, but only the functions of this file may search or change it.
+ * of reference encoding). The integers are not items of the page. A cursor (bzd_place) therefore decodes one
+ * integer at a time, and presents it as an item of integer_item.h that is padded to its full size. Such a
+ * tree can be read by rank, copied and freed like any other, but only the functions of this file may search
+ * or change it.
  */
 #ifndef BZD_INTSET_H
 #define BZD_INTSET_H

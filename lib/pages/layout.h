@@ -64,7 +64,7 @@ struct __attribute__((may_alias)) bzd_intset {
     uint16_t block_size;
     uint8_t item_size;
     uint8_t width;   /**< the bits of each distance */
-    uint8_t base[8]; /**< Distances are added to it modulo 2^64. */
+    uint8_t base[8]; /**< An integer is this base plus its distance, modulo 2^64. */
     uint8_t distances[];
 };
 
@@ -87,8 +87,8 @@ static inline bool bzd_page_is_intset(const struct bzd_page *page) {
 enum { BZD_FRONT_SIZE = 12 };
 
 /**
- * An alias represents an item that consists of its `front`, followed by the rest of the blob that it owns.
- * The stub has the size of that item.
+ * An alias represents an item that consists of the alias's `front`, followed by the rest of the blob that the
+ * alias owns. The stub in the page holds the size of that item.
  */
 struct bzd_alias {
     struct bzd_head head;

@@ -37,8 +37,8 @@ static inline size_t sum_of(const uint8_t *sizes, size_t count) {
 }
 
 /**
- * Works like sum_of() for fewer than 128 bytes, but may read ::BZD_PAGE_ITEMS bytes. It masks out the
- * surplus, because the end of a loop over `count` bytes would usually be mispredicted.
+ * Works like sum_of() for fewer than 128 bytes, but may read ::BZD_PAGE_ITEMS bytes. It masks out the extra
+ * bytes instead of looping, because the end of a loop over `count` bytes would usually be mispredicted.
  */
 static inline size_t masked_sum_of(const uint8_t *sizes, unsigned count) {
 #if defined(__SSE2__)
@@ -234,7 +234,7 @@ static bool exchange(struct bzd_page_change *change, unsigned removed, const str
                  at = (size_t)(body - from) + more * (tags + 1);
     const size_t rest_at = at + (added ? bzd_body_size(cell->size) : 0);
     const size_t rest_size = (size_t)(from + old->head.size - rest), size = rest_at + rest_size;
-    if (tags > 0) /* A search by hash has brought little of the page into the cache. */
+    if (tags > 0) /* Prefetch the page, because a search by hash has loaded only a small part of it. */
         bzd_page_prefetch(old);
     struct bzd_page *page = block_for(change, size);
     if (page == NULL)
@@ -243,7 +243,7 @@ static bool exchange(struct bzd_page_change *change, unsigned removed, const str
         bzd_heap_release_blobs(change->home.heap, sizes + index, removed, body);
     uint8_t *to = page->bytes;
     move_bytes(to, from, index);
-    if (added > removed) { /* The last range has to move first. */
+    if (added > removed) { /* When the page grows, the last range has to move first. */
         move_bytes(to + rest_at, rest, rest_size);
         move_bytes(to + sizes_at, sizes + index, at - sizes_at);
         move_bytes(to + index + 1, from + index, tags_size);

@@ -99,7 +99,7 @@ static inline size_t bzd_page_weight(const struct bzd_page *page, size_t blob_we
     return page->head.size + (has_blobs ? bzd_page_count_blobs(page) * blob_weight : 0);
 }
 
-/** The position of a change in a page that has a single owner. If the page moves, the position follows it. */
+/** The position of a change in a page that has a single owner. If the page moves, the position is updated. */
 struct bzd_page_change {
     struct bzd_home home;
     bzd_ref *ref;

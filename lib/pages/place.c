@@ -128,7 +128,8 @@ enum {
 };
 
 /**
- * Enters a block, and returns it if it is a node. For a page, it moves to the first item and returns NULL.
+ * Enters a block, and returns it if it is a node. For a page, it moves the place to the first item and
+ * returns NULL.
  */
 static inline struct bzd_node *enter(struct bzd_place *place, bzd_ref ref, size_t searched_bytes) {
     void *block = bzd_heap_at(place->heap, ref);
@@ -292,7 +293,10 @@ static inline size_t bytes_of_bodies(const uint8_t *sizes, unsigned count, bool 
     }
 }
 
-/** Prefetches the beginnings of a page's blobs, because a binary search would wait for one after another. */
+/**
+ * Prefetches the beginnings of a page's blobs, because a binary search would miss the cache on each in
+ * sequence.
+ */
 static __attribute__((noinline)) void prefetch_blobs(const struct bzd_heap *heap,
                                                      const struct bzd_page *page) {
     const uint8_t *sizes = bzd_page_sizes(page), *body = bzd_page_bodies(page);
@@ -357,13 +361,14 @@ static inline bool interpolate(struct bzd_place *place, const struct bzd_tree *t
         return false;
     const uint8_t *sizes = bzd_page_sizes(place->page);
     const unsigned count = place->page->head.count;
-    /* Both differences are scaled to 24 bits, so that the division has only 32. */
+    /* Both differences are scaled to 24 bits, so that a 32-bit division is enough. */
     const int shift = __builtin_clzll(key_max - key_min);
     unsigned index = (uint32_t)((bound->key - key_min) << shift >> 40) * count /
                      ((uint32_t)((key_max - key_min) << shift >> 40) + 1);
     const uint8_t *body = bzd_page_body(place->page, index);
     unsigned low = 0, high = count;
-    /* If the keys have a large gap, every guess is at an end of the page, and is usually wrong. */
+    /* Give up sooner if the guess is at an end of the page. That happens if the keys have a large gap, and
+     * the guess is then usually wrong. */
     for (int steps = index == 0 || index + 1 == count ? STEPS_AT_END : STEPS_MAX; steps > 0; steps--) {
         const struct bzd_slice item = bzd_cell_bytes(place->heap, body, sizes[index]);
         const uint64_t key = tree->shape->key(place->heap, item);
@@ -418,7 +423,7 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
         return false;
     const unsigned count = place->page->head.count;
     const uint64_t key_max = key_max_of(place, tree);
-    if (bound->key > key_max) { /* This is a shortcut for keys that are timestamps. */
+    if (bound->key > key_max) { /* This is a shortcut for ascending keys, such as timestamps. */
         go_to(place, count);
         return false;
     }
@@ -428,7 +433,7 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
     return place->index < count || bzd_place_turn_page(place, false);
 }
 
-/* The comparisons take most of the time, so this function is compiled for size. */
+/* This function is compiled for size, because the comparisons take most of its time anyway. */
 __attribute__((cold)) uint64_t bzd_tree_count_before(const struct bzd_tree *tree,
                                                      const struct bzd_bound *bound) {
     struct bzd_place place;

@@ -11,7 +11,7 @@
  *
  * A hashed tree may be *compact*: its items are in insertion order across all pages, as in a Redis listpack.
  * All keys of its nodes are then 0, so every hash leads to the last page. New items are appended there, and a
- * search continues through the tags of the earlier pages. bzd_tree_rehash() ends this state for good.
+ * search continues through the tags of the earlier pages. bzd_tree_rehash() ends this state permanently.
  *
  * A thread may read a tree if it owns the root, or holds the lock of an entry that does. A change to a tree
  * invalidates all its places.
@@ -28,7 +28,9 @@ struct bzd_tree;
 struct bzd_shape {
     bool is_hashed;
     bool starts_compact; /**< a new tree of this hashed shape is compact */
-    /** Searches usually go to random items. They then interpolate, or else prefetch the blobs of the page. */
+    /**
+     * Searches usually go to random items, so they use interpolation, or else prefetch the blobs of the page.
+     */
     bool has_random_searches;
     uint64_t (*key)(const struct bzd_heap *heap, struct bzd_slice item); /**< NULL if items have no keys */
     /** Returns 0 for an item without a deadline. It is NULL if no item has one. */
@@ -125,7 +127,7 @@ bool bzd_place_at_bookmark(struct bzd_place *place, const struct bzd_tree *tree,
 /** A position to search for in an ordered tree. */
 struct bzd_bound {
     uint64_t key;
-    /** It is called for items whose key equals `key`. */
+    /** Returns true if an item is before the bound. It is called only for items whose key equals `key`. */
     bool (*is_before)(const struct bzd_bound *bound, struct bzd_slice item);
     struct bzd_slice bytes; /**< an argument for `is_before` */
 };

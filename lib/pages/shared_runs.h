@@ -7,7 +7,7 @@
 
 #include "pages/place.h"
 
-/** Consecutive items that both trees have in the same blocks. */
+/** Consecutive items that are stored in blocks that both trees share. */
 struct bzd_shared_run {
     uint32_t old_rank, new_rank, count;
     bzd_ref block; /**< the page or node that holds them */

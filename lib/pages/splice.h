@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Changes to an unshared page that replace several inserts, or an insert and a removal.
+ * @brief Changes an unshared page in one step, instead of with several inserts, or an insert and a removal.
  */
 #ifndef BZD_SPLICE_H
 #define BZD_SPLICE_H

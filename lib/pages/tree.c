@@ -4,7 +4,10 @@
 #include "pages/intset.h"
 #include "pages/tree_balance.h"
 
-/** Returns true if a place still has the addresses of the blocks on its path. Only invariants use it. */
+/**
+ * Returns true if a place still has the addresses of the blocks on its path. It is used only in invariant
+ * checks.
+ */
 static __attribute__((unused)) bool has_current_path(struct bzd_tree *tree, const struct bzd_place *place) {
     for (unsigned level = 0; level < place->depth; level++)
         if (place->nodes[level] != bzd_heap_at(place->heap, *bzd_tree_link(tree, place, level)))
@@ -88,8 +91,10 @@ static void note_lost_deadline(struct bzd_tree *tree, const struct bzd_place *pl
         renew_due(place, BZD_NEVER);
 }
 
-/** Returns the memory of the page of a place, including only the blobs of `count` items at the place. It
- * returns 0 for a root, because no node keeps its bytes. */
+/**
+ * Returns the memory of the place's page, plus that of the blobs among the `count` items at the place. It
+ * returns 0 for a root page, because no parent node tracks its size.
+ */
 static inline uint64_t bytes_at(const struct bzd_place *place, unsigned count) {
     const struct bzd_page *page = place->page;
     if (place->depth == 0)
@@ -128,7 +133,7 @@ static inline struct bzd_page_change change_at(struct bzd_tree *tree, const stru
                                     .spare_max = spare_max_at(tree, place)};
 }
 
-/** Writes an item at a place whose path is not shared. The place follows its page if that moves. */
+/** Writes an item at a place whose path is not shared. The place is updated if its page moves. */
 static blitzdb_status put(struct bzd_tree *tree, struct bzd_place *place, bool replaces,
                           const struct bzd_item *item) {
     struct bzd_page_change change = change_at(tree, place);
@@ -174,7 +179,7 @@ blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, c
     }
     if (bzd_tree_count(place->heap, tree->root) == UINT32_MAX)
         return BLITZDB_TOO_LARGE;
-    /* A search may have moved away from the last page of a compact tree. */
+    /* A compact tree appends to its last page, but a search may have moved the place to an earlier page. */
     if (place->depth > 0 && bzd_page_is_compact(place->page))
         bzd_place_at_hash(place, tree, item->hash);
     blitzdb_status status = make_room(tree, place, item->hash);
@@ -190,7 +195,8 @@ blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, c
 blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item) {
     if (!bzd_place_is_shared(place))
         return put(tree, place, true, item);
-    /* The item may lie in a shared page, which its other owners could free once this tree has copied it. */
+    /* Hold a reference to the shared page, because the new item may point into it, and its other owners could
+     * free it once this tree has copied it. */
     const bzd_ref held = *bzd_tree_link(tree, place, place->depth);
     bzd_heap_retain(place->heap, held);
     blitzdb_status status = bzd_tree_own(tree, place);

@@ -3,9 +3,9 @@
  * @brief Changes a tree. Each change is atomic, and is invisible to other owners of the tree's blocks.
  *
  * Shared blocks on the path are copied first (copy-on-write; O. Rodeh, "B-trees, shadowing, and clones",
- * 2008), so another owner of the root has a read view. Copying, splitting and merging do not change the
- * items, but they may replace the root, even if the change fails. Only one thread at a time may use a `struct
- * bzd_tree`.
+ * 2008), so another owner of the root keeps an unchanged read view. Copying, splitting and merging do not
+ * change the items, but they may replace the root, even if the change fails. Only one thread at a time may
+ * use a `struct bzd_tree`.
  */
 #ifndef BZD_TREE_H
 #define BZD_TREE_H

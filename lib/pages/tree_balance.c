@@ -3,12 +3,13 @@
 #include "base/prefetch.h"
 
 enum {
-    PAGE_BYTES = 2048, /* An insert moves at most this many bytes. A node spends 36 bytes on each page. */
+    /* The usual size limit of a page, and so the most that an insert moves. A node spends 36 bytes per page.
+     */
+    PAGE_BYTES = 2048,
     /* The size limit of a page if items have no keys, or if a split would create the first node. */
     ROW_PAGE_BYTES = 4000,
-    /*
-     * A hashed tree keeps its insertion order while it is a single page, and programs are used to that order.
-     */
+    /* The size limit of a hashed tree's only page. It is large, because a single page keeps its insertion
+     * order, and programs rely on that order. */
     ONLY_PAGE_BYTES = 16 * 1024,
     /*
      * Copying a page increments the reference count of each of its blobs, which is slow. A blob therefore
@@ -51,8 +52,8 @@ void bzd_node_add_up(struct bzd_node *node) {
 }
 
 /**
- * Moves the children of `from` from `slot` on to the end of `to`, starting at `to_slot`. The nodes may be the
- * same.
+ * Copies the children of `from`, beginning at `slot`, into `to`, beginning at `to_slot`. They become the last
+ * children of `to`. The two nodes may be the same.
  */
 static void move_tail(struct bzd_node *to, unsigned to_slot, const struct bzd_node *from, unsigned slot) {
     size_t count = from->head.count - slot;
@@ -183,8 +184,8 @@ bool bzd_tree_page_is_full(const struct bzd_tree *tree, const struct bzd_place *
 
 /**
  * Returns a pseudo-random share of `whole` between a quarter and three quarters. After even splits, all pages
- * would grow at the same pace and pass through the allocator's size classes together, leaving each class half
- * empty behind them.
+ * would grow at the same pace and pass through the allocator's size classes together, leaving the earlier
+ * classes half empty.
  */
 static uint64_t uneven_half(const struct bzd_place *place, uint64_t whole) {
     uint64_t dice = (bzd_place_rank(place) + 1) * UINT64_C(0x9E3779B97F4A7C15) >> 56;

@@ -14,7 +14,9 @@ bool bzd_tree_owns_range(const struct bzd_tree *tree, uint64_t rank, uint64_t co
     return false;
 }
 
-/** Replaces the page of a place with one that has only the given cells, which are at least one. */
+/**
+ * Replaces the page of a place with a page that has only the given cells. There must be at least one cell.
+ */
 static blitzdb_status shrink_page(struct bzd_tree *tree, struct bzd_place *place,
                                   const struct bzd_cell *cells, unsigned count) {
     const bzd_ref ref = bzd_page_create(tree->home, place->page->head.flags, cells, count);

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Changes to a tree that save rewriting the same page several times. The rules of tree.h apply.
+ * @brief Bulk changes to a tree, which avoid rewriting the same page several times. The rules of tree.h
+ *     apply.
  */
 #ifndef BZD_TREE_BULK_H
 #define BZD_TREE_BULK_H

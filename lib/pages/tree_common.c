@@ -29,8 +29,8 @@ static struct bzd_slice bytes_of(const struct bzd_heap *heap, const struct bzd_c
 }
 
 /**
- * Marks the items that another page has too. Candidates are picked without a branch, because one item in
- * three is a candidate, which would defeat branch prediction.
+ * Marks the items of the lookup table that also occur in `page`. Candidates with a matching tag are picked
+ * without a branch, because one item in three matches, which would defeat branch prediction.
  */
 static void mark(struct tag_lookup *tag_lookup, const struct bzd_heap *heap, const struct bzd_page *page) {
     struct bzd_cell picked[BZD_PAGE_ITEMS];

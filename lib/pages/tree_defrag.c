@@ -59,7 +59,8 @@ static size_t move_blobs(const struct bzd_tree *tree, struct bzd_page *page) {
             continue;
         }
         const uintptr_t old_address = (uintptr_t)(bzd_heap_head(heap, ref) + 1);
-        if (bzd_heap_head(heap, ref)->size == 0) /* A blob with a surplus has its own mapping. */
+        /* A blob with a surplus has its own mapping, and is never moved. */
+        if (bzd_heap_head(heap, ref)->size == 0)
             bytes += move_block(heap, &ref, sizeof(struct bzd_head) + bzd_stub_size(body));
         if (ref == bzd_stub_ref(body))
             continue;

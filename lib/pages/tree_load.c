@@ -17,7 +17,7 @@ struct page_items {
     uint8_t scratch[BZD_PAGE_ITEMS + 1][BZD_ITEM_SCRATCH];
 };
 
-/** A page or a node that was made. */
+/** A newly built page or node. */
 struct subtree {
     bzd_ref ref;       /**< 0 if there was no memory */
     uint32_t hash_min; /**< the hash of its first item */

@@ -7,10 +7,13 @@
 
 #include "pages/place.h"
 
-/** The bytes of an item that a source may have to compute, because they are not stored anywhere. */
+/** The size of the buffer for those bytes of an item that a source has to compute. */
 enum { BZD_ITEM_SCRATCH = 32 };
 
-/** Makes an item, whose parts may point into `scratch`. It may be asked for the same index again. */
+/**
+ * Builds the item at `index`, whose parts may point into `scratch`. It may be called again for the same
+ * index.
+ */
 typedef void (*bzd_item_at_fn)(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH],
                                struct bzd_item *out);
 
