@@ -1,4 +1,4 @@
-# From files to a store: the newest snapshot, then the log behind it.
+# Recovery, which loads the newest snapshot and then replays the log after it.
 target_sources(
     blitzdb_internal
     PRIVATE progress.c
