@@ -1,4 +1,4 @@
-# The files of snapshots: writing them beside writers, reading them, copying a database.
+# Writes snapshots while writers continue, reads them, and copies a database.
 target_sources(
     blitzdb_internal
     PRIVATE snapshot_writer.c

@@ -4,8 +4,8 @@
 
 /*
  * Saved values may outlive their keys. They may take this much memory, plus a quarter of the size of the
- * data. Beyond that, the WAL records the whole value of a copy instead of naming its source. It also records
- * whole values while the snapshot is starting.
+ * data. Beyond that, the WAL records the whole value of a copy instead of naming its source. The WAL also
+ * does so while the snapshot is starting.
  */
 enum { ROOM_BYTES_MIN = 16 << 20 };
 

@@ -46,8 +46,8 @@ static inline bool bzd_copy_sources_have_room(const struct bzd_copy_sources *sou
 }
 
 /**
- * Returns true if the entry is *covered*, which means that the snapshot will not read it from the hash table:
- * either the shard is finished, or the entry of this key has already been saved.
+ * Returns true if the entry is *covered*, which means that the snapshot will not read it from the hash table.
+ * Either the shard is finished, or the entry of this key has already been saved.
  */
 bool bzd_copy_sources_cover(const struct bzd_copy_sources *sources, const struct bzd_shard *shard,
                             const uint8_t *entry);

@@ -136,7 +136,8 @@ static blitzdb_status previous_base(const struct bzd_retention *retention, struc
     base->serial = serial;
     base->bytes += count_segments(retention, inventory, base->log_start);
     const int64_t since_ms = first_mark_ms(retention, serial, base->since_ms);
-    if (since_ms <= base->since_ms) /* Otherwise the clock was set back, so the newer base's time is used. */
+    /* If the times are out of order, the clock was set back, and `replaced_ms` stays as it is. */
+    if (since_ms <= base->since_ms)
         base->replaced_ms = base->since_ms;
     base->since_ms = since_ms;
     return status == BLITZDB_IO ? status : BLITZDB_OK;

@@ -33,7 +33,8 @@ struct bzd_retention {
     uint64_t marked_ns; /**< the monotonic time of the last mark; guarded by `mark_mutex` */
     /* These fields are atomic. */
     _Atomic bool records_times;
-    _Atomic bool has_made_room; /**< History was removed for a full disk, and that has not been logged yet. */
+    /** History was removed because the disk was full, and no message has reported that yet. */
+    _Atomic bool has_made_room;
     _Atomic int64_t prune_at_ms; /**< the Unix time at which the oldest base is no longer needed */
     _Atomic int64_t since_ms;
     _Atomic uint64_t kept_bytes;
@@ -51,7 +52,7 @@ void bzd_retention_resume(struct bzd_retention *retention, struct bzd_history_li
 /** Stores and applies new limits, and starts to record time marks. */
 blitzdb_status bzd_retention_set(struct bzd_retention *retention, struct bzd_history_limits limits);
 /**
- * Notes that the MANIFEST names a new snapshot, and removes what is no longer needed. `segment_limit` is
+ * Records that the MANIFEST names a new snapshot, and removes what is no longer needed. `segment_limit` is
  * passed to bzd_wal_remove_before().
  */
 void bzd_retention_advance(struct bzd_retention *retention, const struct bzd_manifest *manifest,
