@@ -12,14 +12,14 @@
 
 /** The copy of an element. */
 struct sort_item {
-    size_t offset; /**< its offset in `bytes`; with ALPHA and BY, its weight follows it */
+    size_t offset; /**< the offset in `bytes`; with ALPHA and BY, the weight follows the element */
     uint32_t size;
     int32_t weight_size; /**< -1 if the item has no weight that is compared as bytes */
     double score;
 };
 
 struct sorter {
-    blitzdb *db; /**< reads the keys that patterns name */
+    blitzdb *db; /**< the handle for reading the keys that patterns name */
     blitzdb_sort_options options;
     blitzdb_element_fn see;
     void *user;
@@ -214,8 +214,8 @@ static int check_integer(void *user, const blitzdb_element *element) {
 }
 
 /**
- * Decides whether a set is sorted in spite of NOSORT. That can be necessary because a set has no order of its
- * own.
+ * Decides how to order a set under NOSORT, because a set has no order of its own. The set is sorted as text
+ * if the result is stored or must be repeatable, and as numbers if it is a small set of integers.
  */
 static void choose_order_of_set(struct sorter *sorter, blitzdb *source, uint64_t length) {
     const blitzdb_sort_options *options = &sorter->options;
