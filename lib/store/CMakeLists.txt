@@ -1,4 +1,4 @@
-# Shards: a table, its memory and its lock; keyspaces, watched keys, key events.
+# The shards, each with its hash tables, memory and lock. Also keyspaces, watched keys and key events.
 target_sources(
     blitzdb_internal
     PRIVATE watch.c

@@ -7,7 +7,7 @@
 #include "store/patched.h"
 #include "types/value_replay.h"
 
-/** A key in its shard, which is locked and has room for it. */
+/** The key that a record changes. Its shard is locked, and has room to insert the key. */
 struct target {
     struct bzd_shard *shard;
     uint64_t hash;
@@ -65,10 +65,7 @@ static blitzdb_status make(struct target target, const struct bzd_record *record
     return status;
 }
 
-/**
- * Gives the open read views an estimate of how many bytes a record's edits removed from a collection or
- * copied.
- */
+/** Reports to the open read views an estimate of the bytes that a record's edits have removed or copied. */
 static __attribute__((noinline)) void tell_views(struct target target, const struct bzd_record *record,
                                                  uint64_t bytes_before, const struct bzd_value *after) {
     enum { COPIED_PER_RECORD_BYTE = 256 }; /* An edit of a few bytes may copy a page of a few KiB. */
@@ -82,7 +79,7 @@ static blitzdb_status edit(struct target target, const struct bzd_record *record
     struct bzd_value value;
     bzd_shard_value(target.shard, target.ref, &value);
     if (value.type->number != record->collection || value.version != record->version)
-        return BLITZDB_OK; /* The snapshot has a later state of the key. */
+        return BLITZDB_OK; /* The snapshot already has a later state of the key. */
     bzd_ref edited = bzd_shard_begin_edit(target.shard, target.ref);
     if (edited == 0)
         return BLITZDB_NO_MEMORY;
@@ -128,7 +125,7 @@ static blitzdb_status put_ranges(struct bzd_shard *shard, uint64_t hash, const s
         const struct target target = target_of(shard, hash, record);
         struct bzd_entry entry = {.keyspace = record->keyspace, .key = record->key};
         if (!is_new && (target.ref == 0 || !bzd_entry_is_string(bzd_arena_at(shard->arena, target.ref))))
-            break; /* The snapshot has a later state of the key. */
+            break; /* The snapshot already has a later state of the key. */
         if (!is_new)
             bzd_entry_decode(bzd_arena_at(shard->arena, target.ref), &entry);
         status = put_range(target, &entry, patch);

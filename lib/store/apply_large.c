@@ -83,7 +83,8 @@ blitzdb_status bzd_store_join_parts(struct bzd_store *store, const struct bzd_re
         bzd_value_at(list, rank, &decoded);
         status = bzd_buffer_append(records, decoded.element.data, decoded.element.size);
     }
-    /* A starting snapshot reads the list of parts with all shards locked, so one shard's lock excludes it. */
+    /* Dropping the parts must exclude a starting snapshot, which reads the list of parts with all shards
+     * locked. One shard's lock is enough for that. */
     bzd_rwlock_read_acquire(&store->shards->lock);
     bzd_store_drop_parts(store, link);
     bzd_rwlock_read_release(&store->shards->lock);

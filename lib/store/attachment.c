@@ -58,7 +58,7 @@ static void remove_from_tree(struct bzd_attachment **link) {
     *link = leaf;
 }
 
-/** Makes two attachments neighbors in the list. NULL stands for an end of the list. */
+/** Makes two attachments neighbors in the list. NULL means an end of the list. */
 static void join(struct bzd_attachments *all, struct bzd_attachment *previous, struct bzd_attachment *next) {
     *(previous != NULL ? &previous->next : &all->first) = next;
     *(next != NULL ? &next->previous : &all->last) = previous;

@@ -6,11 +6,11 @@
 enum {
     VOTES_MASK = 0x1FF,
     IS_HOT = 0x200,
-    IS_DEFERRED = 0x400, /* With IS_HOT: no key is hot, but deferred keys wait for the counter's reset. */
+    IS_DEFERRED = 0x400, /* Set with IS_HOT if no key is really hot, but deferred keys wait for a reset. */
     NAME_MASK = 0xFF0000,
     LEAD_WHEN_HOT = 6, /* With a smaller lead, uniform reads would make many keys hot by chance. */
-    /* A hot key gets no more votes, because its value is plain, so it starts with this many. The number is
-     * high, because compressing and restoring a value costs far more than reading the compressed one. */
+    /* The votes with which a hot key starts. It gets no more votes, because its value is plain. The number is
+     * high, because compressing and restoring a value costs far more than reading the compressed value. */
     VOTES_OF_HOT = VOTES_MASK,
 };
 
@@ -109,7 +109,7 @@ bool bzd_candidates_is_hot(const struct bzd_candidates *candidates, uint64_t has
 }
 
 void bzd_candidates_defer(struct bzd_candidates *candidates, uint64_t hash) {
-    /* When a hot key is displaced, all keys of its counter become pending. */
+    /* Mark the counter as hot, because all keys of a hot counter become pending when it is reset. */
     _Atomic uint32_t *votes = &candidates->votes[counter_of(candidates, hash)];
     if ((atomic_load_explicit(votes, memory_order_relaxed) & IS_HOT) == 0)
         atomic_store_explicit(votes, IS_DEFERRED | IS_HOT | VOTES_OF_HOT, memory_order_relaxed);

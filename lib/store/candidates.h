@@ -8,10 +8,10 @@
  * of compression (compression.h) has its own pending bits.
  *
  * Two cells share a counter that finds their most used key by a majority vote (Boyer and Moore, "MJRTY",
- * 1981). Only uses of compressed values and failed attempts to compress vote, so reading a plain value costs
- * nothing. A key that leads by a few votes becomes *hot*, and is kept plain until many votes for other keys
- * have displaced it. About one key in ten can be hot, so no workload can cancel the memory that compression
- * saves.
+ * 1981). Only a use of a compressed value and a failed attempt to compress count as votes, so reading a plain
+ * value costs nothing. A key that leads by a few votes becomes *hot*, and is kept plain until many votes for
+ * other keys have displaced it. About one key in ten can be hot, so no workload can cancel the memory that
+ * compression saves.
  *
  * Readers change all this under the shard's read lock. A vote that is lost in a race does no harm.
  */
@@ -35,10 +35,11 @@ struct bzd_candidates {
     /** For each stage, true if a pending bit has been set since the last pass over the cells began. */
     _Atomic bool has_pending[BZD_COMPRESSION_STAGES];
     _Atomic uint8_t *pending[BZD_COMPRESSION_STAGES];
-    _Atomic uint32_t votes[]; /**< Each has eight hash bits of the leading key, flags and a vote count. */
+    /** Each counter has eight hash bits of the leading key, flags and a vote count. */
+    _Atomic uint32_t votes[];
 };
 
-/** Makes candidates for a table, in which every key is pending. Returns NULL if there is no memory. */
+/** Creates the candidate set of a table, with every key pending. Returns NULL if there is no memory. */
 struct bzd_candidates *bzd_candidates_create(const blitzdb_env *env, uint32_t bucket_count);
 
 /** Returns the bytes of memory that the candidates take, or 0 if `candidates` is NULL. */

@@ -32,15 +32,17 @@ struct bzd_compaction {
     unsigned tree;         /**< the current tree of the next entry */
     uint64_t rank;         /**< the next rank in that tree */
     uint64_t slack_bytes;  /**< the minimum of held but unused memory since the last pass */
-    /** During a pass, this counts the steps done. Afterwards it counts down to delay the next pass. */
+    /**
+     * During a pass, this counts the steps done. Afterwards it counts down the delay before the next pass.
+     */
     uint32_t steps;
     uint64_t writes; /**< the store's count of writes when it was last read */
 };
 
 /**
  * Works for about a quarter of a millisecond, and returns true if there is more to do. The caller holds no
- * lock. Memory is returned to the system only if `is_quiet` is true, by which the caller says that no other
- * data is about to be removed. A new pass also needs `may_begin`.
+ * lock. The caller sets `is_quiet` if no other data is about to be removed, and only then is memory returned
+ * to the system. A new pass begins only if `may_begin` is also true.
  */
 bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, bool is_quiet, bool may_begin);
 

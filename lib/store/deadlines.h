@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief An index of deadlines: tells which buckets of a table have something that is due.
+ * @brief An index of expiry deadlines, which finds the buckets of a table in which something is due.
  *
  * The keys of a table are divided into *ranges* by the low bits of their hashes, so a range is one or two
  * buckets. The index stores one time for each range: no deadline in the range is earlier. These times are the
@@ -11,7 +11,7 @@
  *
  * A write only ever lowers a time, which usually takes one comparison. Deleting a key or postponing its
  * deadline costs nothing: the time of its range stays too early, and is corrected when the range is visited.
- * The index has no reference to any entry, so entries can move and buckets can split without telling it.
+ * The index has no reference to any entry, so entries can move and buckets can split without updating it.
  *
  * The index is also correct with a single range, which needs no memory. So no function here can fail: without
  * memory the ranges are only larger than they should be. The shard's write lock guards everything.
@@ -50,12 +50,12 @@ static inline uint32_t bzd_deadlines_range_of(const struct bzd_deadlines *index,
     return (uint32_t)hash & (index->range_count - 1);
 }
 
-/** Starts loading what bzd_deadlines_add() reads for this hash. */
+/** Prefetches the memory that bzd_deadlines_add() reads for this hash. */
 static inline void bzd_deadlines_prefetch(const struct bzd_deadlines *index, uint64_t hash) {
     bzd_prefetch(&index->nodes[(size_t)index->range_count + bzd_deadlines_range_of(index, hash)]);
 }
 
-/** Returns whether the index has nodes or deadlines, so that it has to follow the size of its table. */
+/** Returns true if the index has nodes or deadlines, and so must be resized together with its table. */
 static inline bool bzd_deadlines_is_in_use(const struct bzd_deadlines *index) {
     return index->range_count > 1 || index->single[1] != BZD_NEVER;
 }
@@ -67,8 +67,8 @@ void bzd_deadlines_add(struct bzd_deadlines *index, const blitzdb_env *env, uint
 void bzd_deadlines_set(struct bzd_deadlines *index, uint32_t range, int64_t earliest_ms);
 
 /**
- * Returns the first range from `from` on whose time is at most `until_ms`, or `range_count` if there is no
- * such range.
+ * Returns the first range at or after `from` whose time is at most `until_ms`, or `range_count` if there is
+ * none.
  */
 uint32_t bzd_deadlines_find(const struct bzd_deadlines *index, uint32_t from, int64_t until_ms);
 /** Returns the range with the earliest time. */

@@ -8,7 +8,8 @@ enum {
     TOLERATED_BYTES = 512 * 1024,
     /* A growth of this size raises the effort, and a decrease of this size counts as progress. */
     CHANGE_BYTES_MIN = 64 * 1024,
-    /* The full effort samples each of the usual 128 shards once in 8 pauses. */
+    /* Defragmentation may be postponed again after this many pauses without progress. That is long enough,
+     * because the full effort samples each of the usual 128 shards once in 8 pauses. */
     PAUSES_WITHOUT_PROGRESS_MAX = 10,
     FULL_EFFORT_PAUSES = 32,
 };

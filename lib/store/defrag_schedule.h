@@ -21,7 +21,7 @@ enum bzd_defrag_effort {
 /** The schedule starts out zeroed. A race between two threads that do maintenance only shifts a pass. */
 struct bzd_defrag_schedule {
     _Atomic uint64_t writes;       /**< the store's count of writes when maintenance last paused */
-    _Atomic uint64_t unused_bytes; /**< the least unused memory since the effort was last raised */
+    _Atomic uint64_t unused_bytes; /**< the minimum of the unused memory since the effort was last raised */
     _Atomic uint64_t pauses; /**< the pauses since the effort was last raised, except for postponements */
     _Atomic unsigned postponements; /**< the pauses since defragmentation last ran */
     _Atomic unsigned pauses_left;   /**< Defragmentation is not postponed for this many more pauses. */

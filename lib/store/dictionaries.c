@@ -26,7 +26,7 @@ void bzd_dictionaries_deinit(struct bzd_dictionaries *all) {
     bzd_mutex_deinit(&all->mutex);
 }
 
-/** Returns the number of a codec's dictionary with the most values, or 0. NULL stands for any codec. */
+/** Returns the number of a codec's dictionary with the most values, or 0. A NULL `codec` matches any. */
 static unsigned most_used_dictionary(const struct bzd_dictionaries *all, const blitzdb_codec *codec) {
     unsigned number = 0;
     uint64_t most = 0;
@@ -61,7 +61,7 @@ void bzd_dictionaries_acquire(struct bzd_dictionaries *all, bool even_if_off,
     *use_out = (struct bzd_dictionary_use){all->current, all->codec, all->codec_changes};
     if (even_if_off && all->codec.train == NULL) {
         use_out->number = most_used_dictionary(all, NULL);
-        all->has_leftover = true; /* These values must become plain when there is room. */
+        all->has_leftover = true; /* These values must be decompressed when there is room. */
     }
     if (use_out->number != 0) {
         use_out->codec = all->slots[use_out->number - 1].codec;

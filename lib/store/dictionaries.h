@@ -14,18 +14,18 @@
 #include "types/compressed.h"
 
 struct bzd_dictionaries {
-    /* guarded by `mutex`, under which no other lock is taken */
+    /* These fields are guarded by `mutex`, under which no other lock is taken. */
     struct bzd_mutex mutex;
     blitzdb_codec codec; /**< zeroed while compression is off */
     uint64_t codec_changes;
     struct bzd_dictionary slots[BZD_ENTRY_DICTIONARIES];
     uint32_t users[BZD_ENTRY_DICTIONARIES]; /**< the threads that compress with each dictionary */
-    /* changed under `mutex`, and read without it */
+    /* These fields are changed under `mutex`, and read without it. */
     _Atomic unsigned current; /**< the current dictionary's index in `slots` plus 1, or 0 if there is none */
     _Atomic bool is_active;   /**< There is a codec or a dictionary, or the shards still mark candidates. */
     /** Once the data has this many bytes, a dictionary is trained at once instead of during maintenance. */
     _Atomic uint64_t urgent_bytes;
-    /* guarded by `training`, which is taken before any other lock */
+    /* These fields are guarded by `training`, which is taken before any other lock. */
     struct bzd_mutex training;
     bool shards_mark;         /**< Writers mark their keys as candidates. */
     bool was_renewed;         /**< The last training has changed the current dictionary. */
@@ -34,7 +34,7 @@ struct bzd_dictionaries {
     uint64_t adopted_keys; /**< the number of keys when the current dictionary's sample was taken */
     uint64_t pause_ns;     /**< the least time between the last training and the next */
     uint64_t cooled_ns, retried_ns;
-    /* atomic */
+    /* These fields are atomic and need no lock. */
     /**
      * The number of secondary indexes that are being created, for which values are being decompressed. No
      * compressed entry is made meanwhile, not even by a transaction that resumes after a pause, because its
@@ -49,7 +49,7 @@ struct bzd_dictionaries {
      * than this amount.
      */
     _Atomic uint64_t load_excess_bytes;
-    _Atomic uint64_t caught_up_bytes; /**< bzd_store_claimed_bytes() after a load last caught up */
+    _Atomic uint64_t caught_up_bytes; /**< bzd_store_claimed_bytes() when a load last compressed its values */
     _Atomic uint64_t adopted_bytes;   /**< a new dictionary's bytes, until eviction accounts for them */
     /**
      * For each stage, the recent work in excess of what the saved bytes justify (see COST_PER_SAVED_BYTE).
@@ -57,13 +57,15 @@ struct bzd_dictionaries {
     _Atomic uint32_t wasted_work[BZD_COMPRESSION_STAGES];
     /** The eviction policy may choose keys without an expiry too. */
     _Atomic bool has_allkeys_policy;
-    _Atomic bool has_backlog;  /**< See bzd_compression_has_backlog(). */
-    _Atomic bool has_leftover; /**< Some values may have the wrong form, so all must be examined again. */
-    _Atomic bool is_migrating; /**< The second stage has met an old dictionary since the last round. */
+    _Atomic bool has_backlog; /**< See bzd_compression_has_backlog(). */
+    /** Some values may be wrongly plain or compressed, so all must be examined again. */
+    _Atomic bool has_leftover;
+    _Atomic bool is_migrating; /**< Recompression has found an old dictionary since the last round. */
     _Atomic bool needs_room;   /**< A write has been refused for memory since the last training. */
     _Atomic bool has_hot;      /**< A key has been kept plain since the votes were last dropped. */
     _Atomic bool has_shared;   /**< A shared value was left plain since the last periodic reset of votes. */
-    _Atomic bool has_edits;    /**< A replayed edit has made a value plain since a load last caught up. */
+    /** A replayed edit has decompressed a value since a load last compressed values. */
+    _Atomic bool has_edits;
 };
 
 /** Returns the dictionaries whose slots a heap refers to. */
@@ -85,9 +87,9 @@ struct bzd_dictionary_use {
 };
 
 /**
- * Keeps the current dictionary alive until bzd_dictionaries_release(). With `even_if_off`, if compression is
- * off, it selects the remaining dictionary with the most values and that dictionary's codec, and sets
- * `has_leftover`.
+ * Selects the current dictionary, and keeps it alive until bzd_dictionaries_release(). If `even_if_off` is
+ * set and compression is off, it selects the remaining dictionary with the most values instead, together with
+ * its codec, and sets `has_leftover`.
  */
 void bzd_dictionaries_acquire(struct bzd_dictionaries *all, bool even_if_off,
                               struct bzd_dictionary_use *use_out);

@@ -7,7 +7,7 @@ enum {
     SUFFICIENT_SAMPLE_BYTES = 256 << 10,
     SAMPLE_BUCKETS = 1024,       /* This many buckets are sampled in all shards together. */
     SAMPLED_VALUE_MAX = 8 << 10, /* A dictionary helps only at the start of a longer value. */
-    TEST_SHARE = 8,              /* One value in this many is not trained on, but tests dictionaries. */
+    TEST_SHARE = 8,              /* One value in this many is held back to test the dictionaries. */
     GAIN_SHARE = 24,             /* A new dictionary must save 1/GAIN_SHARE over the current state. */
     /* Once the number of keys has grown by a quarter, a saving of one part in this many is enough. Such
      * growth is rare, so it causes few changes of the dictionary. */
@@ -40,7 +40,9 @@ static void add_to_sample(void *user, bzd_ref ref) {
         (void)bzd_buffer_append(&sample->sizes, &size, sizeof size);
 }
 
-/** Samples about `buckets` buckets of a shard, from each keyspace in proportion to its keys. */
+/**
+ * Samples about `buckets` buckets of a shard. Each keyspace gets a share in proportion to its number of keys.
+ */
 static void sample_shard(struct training_sample *sample, uint64_t buckets, uint64_t dice) {
     struct bzd_shard *shard = sample->shard;
     bzd_rwlock_read_acquire(&shard->lock);
@@ -82,7 +84,10 @@ static bool gains(uint64_t bytes, uint64_t other_bytes, unsigned share) {
     return bytes < other_bytes - other_bytes / share;
 }
 
-/** Returns true if the last training gave a new dictionary, and keys have been added since its sample. */
+/**
+ * Returns true if the last training produced a new dictionary, and keys have been added since its sample was
+ * taken.
+ */
 static bool has_missed_end_of_load(const struct bzd_dictionaries *all, uint64_t keys) {
     return all->current != 0 && all->was_renewed &&
            keys > all->adopted_keys + all->adopted_keys / LOAD_GROWTH_SHARE;
@@ -111,7 +116,8 @@ static bool train_on(struct bzd_store *store, struct training_sample *sample,
     void *trained = use->codec.train(use->codec.user, sample->bytes.data, (const void *)sample->sizes.data,
                                      tested, &memory_bytes);
     void *current = use->number != 0 ? all->slots[use->number - 1].handle : NULL;
-    /* Compare two dictionaries in the slow mode, because the fast mode hides much of their difference. */
+    /* Compare two dictionaries with `recompress`, because the fast `compress` hides much of their difference.
+     */
     const bool is_thorough = current != NULL;
     const uint64_t before = rate(sample, tested, &use->codec, current, is_thorough);
     if (gains(rate(sample, tested, &use->codec, trained, is_thorough), before,

@@ -269,8 +269,8 @@ static uint64_t free_rest(struct bzd_store *store, struct bzd_detached *detached
 }
 
 /**
- * The detached tables are freed in round-robin order. No arena's mutex is then held for long, so writers do
- * not wait long for it.
+ * Frees a part of the next detached table, in round-robin order. That way no arena's mutex is held for long,
+ * so writers wait only briefly.
  */
 uint64_t bzd_flush_free_step(struct bzd_store *store) {
     if (!bzd_flush_is_pending(store))

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The callbacks through which the store informs its observers (observer.h).
+ * @brief The callbacks through which the store notifies its observers (observer.h).
  *
  * Unless a callback says otherwise, the shard is locked for writing. During a flush all shards are.
  */
@@ -25,7 +25,8 @@ struct bzd_detached_list {
 };
 
 /**
- * An observer of keys. It is not told when a value changes in place, which leaves the key's expiry as it is.
+ * An observer of keys. It is not notified when a value changes in place, because the key and its expiry stay
+ * the same.
  */
 struct bzd_observer {
     /**
@@ -56,7 +57,7 @@ enum bzd_disposal {
 
 /**
  * The guard is the observer of values, and is implemented by the secondary indexes. It reads values without
- * their shard's lock, so only the guard itself may change a value that it covers in place.
+ * their shard's lock, so a value that it covers may be changed in place only by the guard itself.
  */
 struct bzd_guard {
     /**

@@ -26,19 +26,19 @@ struct bzd_keyspace {
 };
 
 struct bzd_keyspaces {
-    /* constant after open */
+    /* These fields are constant after open. */
     const blitzdb_env *env;
     uint32_t shard_count;
     bool counts_slots;
-    /** This empty partition represents all that do not exist. It is never written. */
+    /** This empty partition is used in place of any that does not exist. It is never written. */
     struct bzd_partition none;
-    /* changed under all write locks */
+    /* These fields are changed under the write locks of all shards. */
     _Atomic uint64_t version;
     unsigned map_end; /**< Keyspaces from this number on map to themselves. */
     /* Each element is the mapped number XOR its own index, so that all zeros are the identity map. */
     _Atomic uint16_t to_stored[BLITZDB_KEYSPACES_MAX];
     uint16_t to_selected[BLITZDB_KEYSPACES_MAX];
-    /* atomic */
+    /* These fields are atomic and need no lock. */
     _Atomic uint32_t end; /**< No keyspace with this stored number or a higher one has been created. */
     /** Indexed by stored number; NULL if the keyspace was never used. */
     struct bzd_keyspace *_Atomic all[BLITZDB_KEYSPACES_MAX];
@@ -61,7 +61,7 @@ bzd_keyspaces_stored(const struct bzd_keyspaces *keyspaces, unsigned selected) {
     return selected ^ atomic_load_explicit(&keyspaces->to_stored[selected], memory_order_relaxed);
 }
 
-/** Returns the number under which users see a stored keyspace. A shard is locked. */
+/** Returns the number under which users see a stored keyspace. The caller has locked any shard. */
 static inline unsigned bzd_keyspaces_selected(const struct bzd_keyspaces *keyspaces, unsigned stored) {
     return stored ^ keyspaces->to_selected[stored];
 }

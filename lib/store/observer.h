@@ -1,12 +1,12 @@
 /**
  * @file
- * @brief Observers: structures that span all shards, and are told of every entry that is added, removed or
- * moved.
+ * @brief Observers: structures that span all shards, and are notified of every entry that is added, removed
+ * or moved.
  *
  * Each observer has a lock, which is taken after the shard locks. A writer that changes several keys
- * atomically holds their shards until it has finished. So the observer holds no partial change if none of the
- * shards that have changed it is locked for writing. A reader of an observer waits for that state, and
- * writers do not have to announce anything.
+ * atomically holds their shards until it has finished. The observer therefore holds no partial change if none
+ * of the shards that have updated it is still locked for writing. A reader of an observer waits for that
+ * state, and writers do not have to announce anything.
  */
 #ifndef BZD_OBSERVER_H
 #define BZD_OBSERVER_H
@@ -41,7 +41,7 @@ void bzd_observer_share_for(struct bzd_observer_lock *lock, const struct bzd_sha
  */
 void bzd_observer_acquire_settled(struct bzd_observer_lock *lock, bool shares);
 
-/** Lets the shards know that `store->observers` has changed. Every shard is locked for writing. */
+/** Notifies the shards that `store->observers` has changed. Every shard is locked for writing. */
 void bzd_observers_announce(struct bzd_store *store);
 
 /**

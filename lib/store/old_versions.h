@@ -15,7 +15,7 @@ struct bzd_old_version {
     struct bzd_old_version *next;
     uint64_t hash;
     uint64_t held_bytes;   /**< an upper estimate of the heap memory that only this version still needs */
-    uint32_t measured_kib; /**< how much memory the last measurement of `held_bytes` had to read */
+    uint32_t measured_kib; /**< the KiB that the last measurement of `held_bytes` had to read */
     uint8_t entry[];
 };
 

@@ -114,7 +114,7 @@ bool bzd_partition_rests(const struct bzd_partition *partition) {
 }
 
 bool bzd_partition_maintain(struct bzd_partition *partition) {
-    enum { CHECKED_ENTRIES_MAX = 100 }; /* The check walks through the whole table. */
+    enum { CHECKED_ENTRIES_MAX = 100 }; /* The invariant below reads the whole table. */
     bool has_more = bzd_table_maintain(&partition->table);
     fit_indexes(partition);
     BZD_INVARIANT(partition->table.entry_count > CHECKED_ENTRIES_MAX ||

@@ -55,14 +55,14 @@ enum { BZD_GROUP_KEYSPACES = 16, BZD_GROUP_TOTALS = BZD_TOTAL_EXPIRING + 1 };
 struct bzd_partition {
     /** This comes first, so that the table of keyspace 0 is close to the shard's lock. */
     struct bzd_table table;
-    /* written under the lock, read without */
+    /* These fields are written under the lock, and read without it. */
     _Atomic uint64_t totals[BZD_TOTALS];
     _Atomic uint64_t expiry_sum;     /**< see bzd_shard_ttl_sum_ms() */
     _Atomic uint64_t with_deadlines; /**< collections that have expiring elements */
     _Atomic bool is_used;            /**< The partition has been written since its last flush. */
     /** the shard's next partition; the order of this list never changes */
     struct bzd_partition *_Atomic next;
-    /* constant */
+    /* These fields are constant. */
     /** The sums over all partitions of the shard but the first; NULL in the first. */
     _Atomic uint64_t *shard_totals;
     /** The shard's sums for this partition's group of keyspaces, guarded by the lock. NULL for keyspace 0. */
@@ -70,7 +70,7 @@ struct bzd_partition {
     unsigned keyspace;             /**< the stored keyspace number (see store/keyspaces.h) */
     _Atomic uint32_t *slot_counts; /**< the counts of the whole keyspace, or NULL if slots are not counted */
     _Atomic uint64_t *table_claim; /**< the store's counter; see bzd_store_claimed_bytes() */
-    /* guarded by the lock */
+    /* These fields are guarded by the lock. */
     bool table_rests;       /**< The last call of bzd_table_maintain() left nothing to do. */
     uint64_t collections;   /**< entries with an anchor: collections and large strings */
     uint64_t claimed_bytes; /**< this partition's part of `*table_claim` */
@@ -141,8 +141,10 @@ static inline bool bzd_partition_may_have_anchor(const struct bzd_partition *par
     return partition->anchors[bucket % BZD_ANCHOR_RANGES] > 0;
 }
 
-/** Returns when maintenance has to visit the partition: at its earliest deadline, at once if an index of
- * deadlines has unchecked ranges, or at ::BZD_NEVER. */
+/**
+ * Returns the time at which maintenance has to visit the partition. That is its earliest deadline, or at once
+ * if an index of deadlines has unchecked ranges, or ::BZD_NEVER if nothing expires.
+ */
 int64_t bzd_partition_due_ms(const struct bzd_partition *partition);
 
 /** Resizes the indexes of deadlines to match the table, and updates the memory counters. */

@@ -7,7 +7,7 @@
 enum {
     /* An edit in place is assumed to copy this much, besides its element. */
     PATH_BYTES = 16 * 1024,
-    /* An old version's estimated `held_bytes` is measured once it has doubled and grown by this much more. */
+    /* An old version's `held_bytes` is measured again once the estimate has doubled, plus this many bytes. */
     MEASURE_STEP_BYTES = 256 * 1024,
     /* Measuring this many bytes or more is slow; see should_measure(). */
     MEASURED_BYTES_MAX = 16 << 20,
@@ -36,7 +36,8 @@ static void refund(struct bzd_read_view *view, uint64_t bytes) {
 }
 
 /**
- * Sets the `held_bytes` of an old version. Returns false if they would grow and the view fails or has failed.
+ * Sets the `held_bytes` of an old version. Returns false, and changes nothing, if the amount would grow and
+ * the view fails now or has failed before.
  */
 static bool set_held(struct bzd_read_view *view, struct bzd_old_version *version, uint64_t bytes) {
     const uint64_t before = version->held_bytes;
@@ -178,7 +179,7 @@ static void mark(const struct change *change, bzd_ref ref) {
         *change->view->allocated_bytes += bytes;
 }
 
-/** Tells the scan of a one-pass view that the partition has old versions. */
+/** Adds the partition to its shard's backlog, so that the scan of a one-pass view finds its old versions. */
 static void list_partition(const struct change *change) {
     struct bzd_view_partition *partition = change->partition;
     if (change->view->backlogs == NULL || partition->is_listed)
@@ -254,7 +255,10 @@ static void save(const struct change *change, bzd_ref ref) {
     bzd_read_view_fail(view, BLITZDB_NO_MEMORY);
 }
 
-/** Returns the old version of an entry's key, if the two may share memory in the heap. */
+/**
+ * Returns the old version of an entry's key if the entry has a collection or a large string, which the two
+ * may share. Otherwise it returns NULL.
+ */
 static struct bzd_old_version *find_sharing(const struct change *change, const uint8_t *block) {
     if (!bzd_entry_has_anchor(block))
         return NULL;

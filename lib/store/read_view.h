@@ -55,13 +55,15 @@ struct bzd_view_backlog {
     struct bzd_view_partition *_Atomic partitions; /**< the list of partitions that have old versions */
     struct bzd_view_chunk *_Atomic chunks; /**< a list, of which only the first is still being filled */
     _Atomic bool has_full_chunk;
-    /** The bytes in the first chunk. A writer would have a cache miss if it read them from the chunk. */
+    /**
+     * The number of bytes in the first chunk. It is stored here to spare writers a cache miss on the chunk.
+     */
     uint32_t first_size;
 };
 
 struct bzd_read_view {
     struct bzd_read_view *next; /**< the next older view; it changes under the write locks of all shards */
-    /* constant */
+    /* These fields are constant. */
     struct bzd_arena *arenas;    /**< the arenas of entries */
     struct bzd_ref_marks *marks; /**< one set of marks for each arena */
     struct bzd_heap *heap;
@@ -78,10 +80,11 @@ struct bzd_read_view {
     int64_t now_ms;
     uint64_t key_count;
     uint64_t limit_bytes;
-    /* atomic */
-    _Atomic int status;             /**< OK, or why the view has failed */
-    _Atomic uint64_t passed;        /**< A one-pass view has scanned all positions below this one. */
-    uint8_t apart[64];              /**< Keeps the counters out of the cache line that every writer reads. */
+    /* These fields are atomic and need no lock. */
+    _Atomic int status;      /**< OK, or why the view has failed */
+    _Atomic uint64_t passed; /**< A one-pass view has scanned all positions below this one. */
+    /** This padding keeps the counters out of the cache line that every writer reads. */
+    uint8_t apart[64];
     _Atomic uint64_t bytes;         /**< all memory that the view holds */
     _Atomic uint64_t version_bytes; /**< the part of `bytes` that a one-pass scan can free now */
     /**
@@ -90,15 +93,15 @@ struct bzd_read_view {
      */
     uint64_t drained_bytes;
     uint32_t next_drained; /**< the shard from which a one-pass scan takes old versions next */
-    /* guarded by the write locks of all shards */
+    /* These fields are guarded by the write locks of all shards. */
     uint64_t flushed_bytes; /**< the part of `bytes` that is in flushed tables kept for the view */
     bool holds_whole_heap;  /**< `flushed_bytes` includes all collections and large strings. */
-    /* constant */
+    /* This field is constant. */
     uint16_t rows[BLITZDB_KEYSPACES_MAX]; /**< the row of `partitions` for each stored keyspace (see
                                              store/keyspaces.h) */
 };
 
-/** The place of a key whose shard is locked for writing. */
+/** The arena, shard and hash of a key whose shard is locked for writing. */
 struct bzd_view_site {
     const struct bzd_arena *arena;
     uint32_t shard;

@@ -6,8 +6,8 @@
 #include "table/table_lookup.h"
 
 enum {
-    STEPS_PER_LOCK = 32,       /* A scan holds the lock of a shard for this many buckets, */
-    BYTES_PER_LOCK = 64 << 10, /* or until it has copied this much. */
+    STEPS_PER_LOCK = 32,       /* the most buckets that a scan reads under one shard lock */
+    BYTES_PER_LOCK = 64 << 10, /* the most bytes that a scan copies under one shard lock */
     TYPICAL_ENTRY_BYTES = 64,
     BATCH_BYTES_MAX = 1 << 20,
     /* A one-pass scan collects old versions once they hold this many bytes, so that it gets several per lock.
@@ -85,7 +85,7 @@ void bzd_read_view_deinit(struct bzd_read_view *view, struct bzd_store *store) {
             bzd_read_view_free_chunk(view, chunk, first == NULL);
         }
     store->retired_bytes -= view->flushed_bytes;
-    store->view_bytes -= view->bytes - view->flushed_bytes; /* Only the marks are left. */
+    store->view_bytes -= view->bytes - view->flushed_bytes; /* The rest of the view's bytes are its marks. */
     for (unsigned i = 0; view->marks != NULL && i < BZD_ENTRY_ARENAS; i++)
         bzd_ref_marks_deinit(&view->marks[i]);
     bzd_free(store->env, view->marks);
@@ -218,7 +218,7 @@ static void add_step(struct scan *scan, const struct bzd_view_partition *partiti
     scan->begin = scan->end;
 }
 
-/** Starts to load the entries that the next steps will copy, so that their cache misses overlap. */
+/** Prefetches the entries that the next steps will copy, so that their cache misses overlap. */
 static void prefetch_steps(struct scan *scan, const struct bzd_table *table) {
     const size_t wanted = (scan->cost_max - scan->cost) / 4 + 1;
     uint64_t cursor = bzd_table_scan_point(scan->begin);
@@ -321,7 +321,7 @@ static void drain_shard(struct scan *scan, uint32_t index, bool takes_all) {
     bzd_rwlock_read_release(&scan->shard->lock);
 }
 
-/** Moves old versions of a one-pass view into the batch. Returns true if it has found none left. */
+/** Moves old versions of a one-pass view into the batch. Returns true if none is left. */
 static bool drain(struct scan *scan, bool takes_all) {
     struct bzd_read_view *view = scan->view;
     uint32_t empty_shards = 0;
@@ -341,7 +341,7 @@ blitzdb_status bzd_read_view_collect(struct bzd_read_view *view, struct bzd_stor
                                      size_t count, struct bzd_buffer *batch) {
     struct scan scan = {.view = view, .store = store, .batch = batch, .cost_max = count};
     const uint64_t end = (uint64_t)view->partition_count << 32;
-    /* Each key is saved at most once, so even the busiest writers cannot keep the scan from its end. */
+    /* Each key is saved at most once, so even the busiest writers cannot prevent the scan from finishing. */
     if (view->backlogs != NULL && view->version_bytes >= DRAIN_BYTES)
         (void)drain(&scan, false);
     while (*position < end && !is_full(&scan))

@@ -26,11 +26,14 @@ static void add_block(void *user, bzd_ref ref) {
     spot->hash = bzd_store_hash(part->store, spot->keyspace, bzd_entry_key(block));
     spot->shard = &part->store->shards[bzd_store_shard_index(part->store, spot->hash)];
     BZD_ASSERT(spot->shard->arena == part->arena);
-    bzd_probe_begin(&probe, bzd_spot_table(spot), spot->hash); /* This starts loading the bucket. */
+    bzd_probe_begin(&probe, bzd_spot_table(spot), spot->hash); /* This prefetches the bucket. */
     part->entries[part->count++].ref = ref;
 }
 
-/** Removes the blocks that are in no table from `part`. The rest are under our locks, so they stay valid. */
+/**
+ * Removes the blocks that are in no table from `part`. The others stay valid, because their shards are
+ * locked.
+ */
 static void keep_published(struct part *part) {
     size_t kept = 0;
     for (size_t i = 0; i < part->count; i++) {

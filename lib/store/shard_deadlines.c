@@ -63,9 +63,8 @@ void bzd_shard_recheck_bucket(struct bzd_shard *shard, struct bzd_partition *par
 
 /* The low 32 bits of a report are those of the hash. The high 32 bits are the keyspace plus one. */
 bool bzd_shard_report_expired(struct bzd_shard *shard, unsigned keyspace, uint64_t hash) {
-    /*
-     * If this overwrites another report, that key still expires in its turn, because it is in the index too.
-     */
+    /* If this overwrites another report, that key is still removed later, because it is also in the index of
+     * deadlines. */
     _Atomic uint64_t *place = &shard->reported[(hash >> 32) % BZD_REPORTED_MAX];
     uint64_t report = (uint64_t)(keyspace + 1) << 32 | (uint32_t)hash;
     if (atomic_load_explicit(place, memory_order_relaxed) == report)

@@ -31,15 +31,17 @@ void bzd_shard_take_due(struct bzd_shard *shard, struct bzd_partition *partition
                         uint32_t range, int64_t now_ms, struct bzd_due_entries *due_out);
 
 /**
- * Returns the distance from a bucket to the next one that may hold a key with an expiry, going round the end
- * of the table. The result is at least the number of buckets if there is no such key.
+ * Returns the distance from a bucket to the next one that may hold a key with an expiry, wrapping around the
+ * end of the table. The result is at least the number of buckets if there is no such key.
  */
 uint32_t bzd_partition_distance_to_expiring(const struct bzd_partition *partition, uint32_t bucket);
-/** Corrects the index after a bucket turned out to hold no key with an expiry. */
+/** Corrects the index of deadlines after a bucket was found to hold no key with an expiry. */
 void bzd_shard_recheck_bucket(struct bzd_shard *shard, struct bzd_partition *partition, uint32_t bucket);
 
-/** Remembers an expired key that a read has met. Returns false if it was remembered already. A read lock is
- * enough. */
+/**
+ * Records an expired key that a read has found, so that maintenance removes it soon. Returns false if it was
+ * already recorded. A read lock is enough.
+ */
 bool bzd_shard_report_expired(struct bzd_shard *shard, unsigned keyspace, uint64_t hash);
 /**
  * Removes a key that bzd_shard_report_expired() has recorded in `shard->reported[place]`. Returns the key's
@@ -49,7 +51,7 @@ struct bzd_partition *bzd_shard_take_report(struct bzd_shard *shard, unsigned pl
 
 /** Returns the partition that is due first, or NULL if none is due. */
 struct bzd_partition *bzd_shard_find_due(struct bzd_shard *shard, int64_t now_ms);
-/** Corrects the schedule after the indexes of deadlines of a partition were visited. */
+/** Updates the shard's schedule of expiry after the indexes of deadlines of a partition were visited. */
 void bzd_shard_reschedule(struct bzd_shard *shard, unsigned keyspace);
 
 #endif

@@ -229,7 +229,8 @@ static blitzdb_status prepare(struct bzd_tracked_key *tracked) {
 
 static void exchange(struct bzd_tracked_key *tracked) {
     const uint8_t *block;
-    /* The table grows only after all inserts, so looking up the absent keys would take quadratic time. */
+    /* Absent keys are not looked up. The table grows only after all inserts, so those lookups would take
+     * quadratic time. */
     bzd_ref ref = tracked->leaving != NULL ? look_up(tracked, &block) : 0;
     if (tracked->undo != NULL)
         tracked->undo_cost += bzd_undo_swap(&tracked->undo, bzd_entry_blob(tracked->other));

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief A key that an optimistic transaction tracks. It has two states: one in its table, and an *other* one
- * outside the store.
+ * @brief A key that an optimistic transaction tracks. It has two states: the state in its table, and the
+ *     *other* state, which is outside the store.
  *
  * While the transaction runs, the table holds its changes, and the other state is what a rollback would
  * restore. While it is paused and holds no locks, the two states are exchanged, so that other threads do not
@@ -38,7 +38,7 @@ struct bzd_tracked_key {
     bzd_ref coming;                        /**< during an exchange, the block that will replace that entry */
     uint64_t expired_keys, expired_fields; /**< expired data that the transaction's writes have replaced */
     struct bzd_slice key;
-    struct bzd_watch watch; /**< registered in its shard from the first pause on */
+    struct bzd_watch watch; /**< a watch that is registered in the shard at the first pause */
 };
 
 /** Initializes a tracked key. The structure must be followed by room for the bytes of the key. */
