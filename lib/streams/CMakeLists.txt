@@ -1,4 +1,4 @@
-# Streams: what their rows say, how a call writes them, then the calls of stream.h.
+# Streams: the format of their rows, the code that writes rows, and the calls of stream.h and stream_group.h.
 target_sources(
     blitzdb_internal
     PRIVATE rows.c

@@ -1,4 +1,4 @@
-/** The calls of stream.h that append an entry, or set the id that comes next. */
+/** The calls of stream.h that append an entry, or that set the stream's last id. */
 #include "streams/db_stream_add.h"
 
 #include "streams/db_stream_remove.h"
@@ -51,7 +51,8 @@ static struct list_number find_list(const struct bzd_value *stream, struct bzd_s
 
 /**
  * Returns the number of the shared list with the entry's field names, and adds the list if it is new. Returns
- * 0 if the list is not shared. A new stream first gets its head row, which the lists follow.
+ * 0 if the list is not shared. In a new stream it first writes the head row, because the lists come after
+ * that row.
  */
 static uint8_t share_list(struct bzd_stream_update *update) {
     if (update->before.trees->root == 0)

@@ -77,8 +77,8 @@ static void put_held(struct delivering *delivering) {
 }
 
 /**
- * Postpones the write of a pending row, after writing the row that was postponed before. The call's last
- * write is thus known to be the last, and can be made in place.
+ * Postpones the write of a pending row, after writing the row that was postponed before. The call's last row
+ * is thus written when it is known to be the last, which allows an edit in place.
  */
 static void hold(struct delivering *delivering, const struct bzd_stream_pending *pending, uint64_t rank) {
     put_held(delivering);

@@ -4,7 +4,8 @@
 #include "write/spot.h"
 
 /**
- * The cost of returning a row that requires lookups of other rows, relative to returning one plain element.
+ * The cost of returning a row that requires lookups of other rows, as a multiple of the cost of one plain
+ * element.
  */
 enum { SEARCHING = 16 };
 
@@ -163,8 +164,8 @@ static blitzdb_status begin_visit(struct visit *visit, const blitzdb *db, const 
 }
 
 /**
- * Where the ids of a consumer begin in the tree that indexes pending ids by consumer (types/type_stream.h). A
- * zeroed structure is not valid for any consumer.
+ * The rank at which the ids of a consumer begin, in the tree that indexes pending ids by consumer
+ * (types/type_stream.h). A zeroed structure is not valid for any consumer.
  */
 struct owned_start {
     uint64_t consumer, rank;

@@ -147,7 +147,7 @@ static bool extend_step(struct step *step, uint64_t count, uint64_t item_bytes) 
 
 /**
  * Adds up to `most` consecutive entries of the current page to a step at once, and moves `place` past them.
- * It adds none if they do not all fit or if the page has blobs, and it never adds the page's last entry.
+ * It adds none if they do not all fit or if the page has blobs, and never adds the page's last entry.
  */
 static void extend_within_page(struct step *step, struct bzd_place *place, uint64_t most) {
     uint64_t count = place->page->head.count - 1u - place->index;
@@ -237,9 +237,10 @@ static void cut_before(struct bzd_stream_update *update, uint64_t left, uint64_t
 }
 
 /**
- * Trims while it respects consumer groups. With ONLY_ACKED it skips pending entries, and stops at the first
- * entry that some group has not read. With DROP_PENDING it also removes the ids from the groups. Positions
- * are counted from the end of the stream, because the removals do not change such positions.
+ * Trims a stream, taking its consumer groups into account. With ONLY_ACKED it skips pending entries, and
+ * stops at the first entry that some group has not read. With DROP_PENDING it also removes the ids from the
+ * groups. Positions are counted from the end of the stream, because the removals do not change such
+ * positions.
  */
 static __attribute__((noinline)) void trim_minding_groups(struct bzd_stream_update *update, uint64_t excess) {
     struct window window;
@@ -282,7 +283,8 @@ bool bzd_stream_trim_ahead(struct bzd_stream_update *update, struct bzd_stream_h
         bzd_stream_update_has(update, MINDS_GROUPS))
         return excess.begin == excess.end;
 
-    head.last_id = BZD_ID_MIN; /* The new entry holds the last id, and the head row keeps its size. */
+    /* The last id need not be stored, because the new entry holds it. The head row then keeps its size. */
+    head.last_id = BZD_ID_MIN;
     update->next_edit = BZD_THEN_A_PUT;
     update->outcome.removed = 1;
     note_removed(update, &head);

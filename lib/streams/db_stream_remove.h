@@ -20,9 +20,9 @@ struct bzd_ranks bzd_stream_excess(const struct bzd_stream_update *update, const
 /** Removes the excess entries. With ONLY_ACKED, it keeps the entries that a consumer group still needs. */
 void bzd_stream_trim(struct bzd_stream_update *update, struct bzd_stream_head *head, struct bzd_ranks excess);
 /**
- * Trims the stream before an append, which is possible if one existing entry has to go and the flags do not
- * involve consumer groups. Returns true if nothing is left to trim, and false if the caller must call
- * bzd_stream_trim() after the append.
+ * Trims the stream before an append, which is possible if exactly one existing entry is to be removed and the
+ * flags do not involve consumer groups. Returns true if nothing is left to trim, and false if the caller must
+ * call bzd_stream_trim() after the append.
  */
 bool bzd_stream_trim_ahead(struct bzd_stream_update *update, struct bzd_stream_head head,
                            struct bzd_ranks excess);

@@ -45,7 +45,10 @@ struct bzd_stream_consumer {
     int64_t seen_ms, active_ms;
 };
 
-/** Returns true if an empty poll need not update `seen_ms`, which would be a logged and replicated write. */
+/**
+ * Returns true if the consumer was seen so recently that an empty poll need not update `seen_ms`. That update
+ * would be a logged and replicated write.
+ */
 static inline bool bzd_consumer_was_just_seen(const struct bzd_stream_consumer *consumer, int64_t now_ms) {
     enum { RESOLUTION_MS = 100 };
     return (uint64_t)now_ms - (uint64_t)consumer->seen_ms < RESOLUTION_MS;
@@ -102,7 +105,7 @@ const blitzdb_element *bzd_rows_find(const struct bzd_value *stream, struct bzd_
 bool bzd_rows_group(const struct bzd_value *stream, struct bzd_slice name, struct bzd_stream_group *out);
 bool bzd_rows_consumer(const struct bzd_value *stream, uint64_t group, struct bzd_slice name,
                        struct bzd_stream_consumer *out);
-/** `found` is used as in bzd_row_find_next(). */
+/** Looks up a pending entry. `found` is used as in bzd_row_find_next(). */
 bool bzd_rows_pending(const struct bzd_value *stream, uint64_t group, blitzdb_stream_id id,
                       struct bzd_found *found, struct bzd_stream_pending *out);
 struct bzd_stream_head bzd_rows_head(const struct bzd_value *stream);
@@ -124,7 +127,7 @@ int64_t bzd_group_lag(const struct bzd_stream_group *group, const blitzdb_stream
 /** An iterator over rows. A change to its tree invalidates it. */
 struct bzd_rows {
     const struct bzd_tree *tree;
-    struct bzd_ranks ranks; /**< the rows that are yet to come */
+    struct bzd_ranks ranks; /**< the rows that have not been visited yet */
     /** The size of the prefix that the names of all these rows share. An id or a user's name follows it. */
     size_t prefix_size;
     bool is_backwards, has_begun;

@@ -11,7 +11,7 @@ struct stream_results {
 static blitzdb_status run(struct bzd_editing *editing, const struct bzd_request *request) {
     const blitzdb_element *parts = request->elements;
     struct stream_results *stream_results = request->results.user;
-    struct bzd_stream_update update; /* It is not zeroed, because that would take as long as an edit. */
+    struct bzd_stream_update update; /* Zeroing this would take as long as an edit. */
     update.call = stream_results != NULL
                       ? *stream_results->call
                       : (struct bzd_stream_call){.operation = parts[0].data,

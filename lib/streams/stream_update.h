@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief One write to a stream: turns it into a request, and puts and removes its rows.
+ * @brief Turns one write to a stream into a request (collections/request.h), and puts and removes the
+ *     stream's rows.
  *
  * After an edit has failed, later edits do nothing and the call fails, so the functions for edits return no
  * status. The old state of the stream stays intact until the *last* edit (editing.h), so a write can iterate
