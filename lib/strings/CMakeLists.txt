@@ -1,4 +1,4 @@
-# What the bytes of a string can mean: bits, a HyperLogLog, a text to compare. The public calls are in api/.
+# Bitmaps, HyperLogLog and LCS on the bytes of strings. The public calls are in api/.
 target_sources(
     blitzdb_internal
     PRIVATE bits.c

@@ -67,9 +67,8 @@ void bzd_hll_init(struct bzd_hll *hll, size_t sparse_size_max) {
 }
 
 /**
- * Skips runs quickly towards register `limit`, several in each step. It returns the position one step before
- * the last step that it could take. Unless nothing was skipped, the result is therefore before the run that
- * contains that register.
+ * Skips runs quickly towards register `limit`, several in each step. It stops one step earlier than it could.
+ * Unless nothing was skipped, the result is therefore before the run that contains that register.
  */
 static struct bzd_hll_position skip_runs(const uint8_t *bytes, size_t size, struct bzd_hll_position place,
                                          unsigned limit) {
@@ -168,7 +167,10 @@ void bzd_hll_make_dense(struct bzd_hll *hll) {
     store_dense(hll, &all);
 }
 
-/** Replaces bytes. There is always room, because no run takes more than two bytes per register. */
+/**
+ * Replaces `removed` bytes at offset `at` with `added`. There is always room, because no run takes more than
+ * two bytes per register.
+ */
 static void replace_bytes(struct bzd_hll *hll, size_t at, size_t removed, const uint8_t *added,
                           size_t added_size) {
     detach(hll);
@@ -177,7 +179,9 @@ static void replace_bytes(struct bzd_hll *hll, size_t at, size_t removed, const 
     hll->size = hll->size - removed + added_size;
 }
 
-/** Joins runs where that is possible, among the three parts of a run that was split and their two neighbours.
+/**
+ * Joins adjacent runs of equal value after a run was split. It examines the three parts and their two
+ * neighbours.
  */
 static void join_runs(struct bzd_hll *hll, size_t at) {
     for (unsigned i = 0; i < 5 && at + run_size(hll->bytes[at]) < hll->size; i++) {

@@ -4,8 +4,11 @@
 #include "base/sphere.h"
 #include "strings/simd.h"
 
-/* Three packed bytes hold four registers. All code here first gives each such group 32 bits, then moves the
- * upper two registers up by 4 bits, and then every second register up by 2 bits. Packing does the reverse. */
+/*
+ * The masks for unpacking registers. Three packed bytes hold four registers. The code first widens each such
+ * group to 32 bits. It then moves the upper two registers up by 4 bits, and every second register up by 2
+ * more bits. Packing does the reverse.
+ */
 static const uint64_t low_pairs = 0x00000FFF00000FFF, low_registers = 0x003F003F003F003F;
 
 #if BZD_SIMD_X86
