@@ -1,4 +1,4 @@
-# From a key to its entry; no locks, no files, no time.
+# The hash table from keys to entries. It uses no locks, files or clocks.
 target_sources(
     blitzdb_internal
     PRIVATE table_overflow.c
