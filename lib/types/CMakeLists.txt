@@ -1,4 +1,4 @@
-# What a key can hold, a file a type, and how it lies as an entry in memory and as a record in files.
+# The data types, with one file for each, and their encodings as entries in memory and as records in files.
 target_sources(
     blitzdb_internal
     PRIVATE entry.c

@@ -30,7 +30,7 @@ enum {
 /** A dictionary of a codec. The fields that are not atomic do not change while it has values. */
 struct bzd_dictionary {
     blitzdb_codec codec;
-    void *handle; /**< what the codec has trained, or NULL in a free slot */
+    void *handle; /**< the trained dictionary, or NULL in a free slot */
     size_t memory_bytes;
     _Atomic uint64_t values; /**< the entries, and copies of entries, that use the dictionary */
     _Atomic uint64_t plain_bytes, compressed_bytes;

@@ -10,7 +10,7 @@
 
 /** One load. The caller sets the first four fields and zeroes the rest. */
 struct bzd_load {
-    const blitzdb_element *elements; /**< Only the parts that the type uses are looked at. */
+    const blitzdb_element *elements; /**< Only the parts that the type uses are read. */
     size_t count;
     bool is_reversed;       /**< A list takes the last element first. */
     bool takes_expiring;    /**< Elements may have an expiry. The collection must then be empty. */
@@ -21,7 +21,7 @@ struct bzd_load {
      * first two list the loaded elements.
      */
     const blitzdb_element **by_hash; /**< in the order of their hashes */
-    const blitzdb_element **order;   /**< in the order in which they came; `load` may change that */
+    const blitzdb_element **order;   /**< in the caller's order, which `load` may change */
     /* The remaining arrays have one slot for each of `elements`. */
     union { /* This array is free for `load` to use, with either type. */
         const blitzdb_element **spare;

@@ -10,7 +10,10 @@ enum {
 };
 /* Up to this size, a copy of a name takes less memory than a blob and an address. */
 enum { SHORT_NAME_MAX = 40 };
-/* Each change of the score replaces a blob, so a member that changes stays in its page up to this size. */
+/*
+ * A member whose score changes stays in its page up to this name size, because each change would replace a
+ * blob.
+ */
 enum { CHANGING_NAME_MAX = 96 };
 /* A name of this size is always in a blob, because its copy would not fit into a page of the index. */
 enum { LONG_NAME_MIN = BZD_BLOB_MARK - NAME_AT };
@@ -28,7 +31,9 @@ enum bzd_name_kind bzd_name_index_choose_kind(size_t name_size, bool is_tied, bo
     return name_size <= (is_new ? SHORT_NAME_MAX : CHANGING_NAME_MAX) ? BZD_NAME_COPY : BZD_NAME_ADDRESS;
 }
 
-/** Returns the kind of a member's item, judging only from the ordered tree. It may report a copy as absent.
+/**
+ * Returns the kind of a member's index item, judging only from the ordered tree. It may return
+ * BZD_NAME_ABSENT for an item that has a copy of the name.
  */
 static inline enum bzd_name_kind known_kind(const struct bzd_place *place) {
     if (bzd_page_sizes(place->page)[place->index] == BZD_BLOB_MARK)
@@ -202,7 +207,8 @@ blitzdb_status bzd_name_index_prepare_insert(struct bzd_tree *trees, const struc
     const struct member next = member_of(bzd_place_item(place));
     if (next.bits != score_bits)
         return BLITZDB_OK;
-    /* A first member needs no name, but in descending order the next insertion would add it. */
+    /* The new member becomes the first with its score, and would need no name. It gets one anyway, because if
+     * members arrive in descending order, the next insertion would have to add it. */
     *is_tied_out = true;
     struct bzd_found found;
     if (known_kind(place) != BZD_NAME_ABSENT || !bzd_name_index_find_item(trees, place, &found) ||
@@ -219,9 +225,10 @@ blitzdb_status bzd_name_index_prepare_insert(struct bzd_tree *trees, const struc
 }
 
 /*
- * This writes to a page of the index even if that page is shared. That is safe, because another set that
- * could still read the page would also own the blob. Defragmentation moves no shared blob, and
- * bzd_tree_unshare_all() copies one only after the index has been unshared.
+ * Updates the address in the index item of a member whose blob has moved. It writes to the index's page even
+ * if that page is shared. That is safe, because another set that could still read the page would also own the
+ * blob. Defragmentation moves no shared blob, and bzd_tree_unshare_all() copies a blob only after the index
+ * has been unshared.
  */
 void bzd_name_index_blob_moved(const struct bzd_tree *trees, uintptr_t old_address, struct bzd_slice item) {
     const struct bzd_slice name = member_of(item).name;
@@ -233,7 +240,11 @@ void bzd_name_index_blob_moved(const struct bzd_tree *trees, uintptr_t old_addre
                    sizeof name.data);
 }
 
-/* For a tenth of the members, scanning the index is faster than looking each up. A scan needs memory. */
+/*
+ * To remove at least 1/SCANNED_SHARE of the members, scanning the index is faster than looking up each
+ * member, but needs memory. From 1/COPIED_SHARE on, copying pages is faster than checking that none is
+ * shared.
+ */
 enum { SCANNED_SHARE = 10, COPIED_SHARE = 4 * SCANNED_SHARE };
 
 /** Returns true if `count` is more than a few, and at least one in `share` of the members. */
@@ -298,7 +309,7 @@ void bzd_name_index_build(struct bzd_tree *trees) {
     bzd_name_index_drop(trees);
 }
 
-/** Finds the names of a load that are in blobs. Members that were loaded side by side need no search. */
+/** Finds the addresses of the loaded names that are in blobs. Consecutive members need no search. */
 static void find_addresses(const struct bzd_load *load) {
     struct bzd_place place = {0};
     for (size_t i = 0; i < load->taken; i++) {

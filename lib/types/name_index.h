@@ -8,9 +8,9 @@
  * score is enough for the first member with that score. The item of every other member also needs the name. A
  * short name is copied. A member with a longer name is put into a blob instead, and the item holds the
  * address of its name. bzd_name_index_choose_kind() has the limits. A member that is already in a page when
- * it gets a tie stays there, and its name is copied.
+ * another member gets the same score stays there, and its name is copied.
  *
- * Every member in a blob has an item with an address. The ordered tree owns the blob, so whoever reads the
+ * Every member in a blob has an item with an address. The ordered tree owns the blob, so a reader of the
  * index must own both trees, and an item must not be decoded after its member has been removed.
  *
  *     | 4 bytes: hash of the name | score: big-endian; trailing zeros are optional |
@@ -82,7 +82,10 @@ blitzdb_status bzd_name_index_cut(struct bzd_tree *trees, struct bzd_place *plac
  */
 bool bzd_name_index_owns_range(const struct bzd_tree *trees, uint64_t rank, uint64_t count);
 
-/** Builds the index. Lack of memory is harmless, because searches only take longer until the next attempt. */
+/**
+ * Builds the index. If memory runs out, the set stays without an index, and searches are slower until the
+ * next attempt.
+ */
 void bzd_name_index_build(struct bzd_tree *trees);
 /**
  * Adds the sorted members of a bulk load, which are in the ordered tree already. The mark of each is its

@@ -16,9 +16,9 @@ struct bzd_plain {
     uint8_t room[2048];
 };
 
-/** The part of bzd_plain_init() for an entry that is compressed. */
+/** The slow path of bzd_plain_init(), for a compressed entry. */
 blitzdb_status bzd_plain_decompress(struct bzd_plain *plain, struct bzd_home home, struct bzd_entry *entry);
-/** The part of bzd_plain_deinit() for an entry that was compressed. */
+/** The slow path of bzd_plain_deinit(), for a compressed entry. */
 void bzd_plain_release(struct bzd_plain *plain);
 
 /**

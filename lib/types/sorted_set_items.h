@@ -10,8 +10,10 @@
 #include "types/type.h"
 
 enum { MEMBERS, NAME_INDEX }; /* the indexes of the two trees */
-/* This flag in the first byte of a member says that the name index has a copy of its name. If the flag is
- * clear, it may have one too. */
+/*
+ * This flag in the first byte of a member is set if the name index has a copy of its name. If the flag is
+ * clear, the index may still have a copy.
+ */
 enum { NAME_IS_INDEXED = 0x10 };
 
 struct member {
@@ -61,7 +63,9 @@ static inline struct bzd_item item_of(struct member member, uint8_t front[1 + 8]
     return (struct bzd_item){.parts = {{front, 1u + front[0]}, member.name}};
 }
 
-/** Most names differ in their last byte, which is also the last byte of a member's item. */
+/**
+ * Returns the last byte of a name, which is also the last byte of a member's item. Most names differ there.
+ */
 static inline uint8_t last_byte_of(struct bzd_slice name) {
     return name.size > 0 ? ((const uint8_t *)name.data)[name.size - 1] : 0;
 }

@@ -26,7 +26,8 @@ static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, si
     BZD_ASSERT(written <= size);
     BZD_ASSERT(size <= capacity);
     *is_spare_out = bzd_heap_take_spare(home.heap, &block);
-    /* Each reallocation of a growing string leaves a spare block, so free one to keep them from piling up. */
+    /* Each reallocation of a growing string leaves a spare block, so free the oldest spare to keep their
+     * number down. */
     if (!*is_spare_out && capacity > size)
         (void)bzd_heap_free_oldest_spare(home.heap);
     if (!*is_spare_out &&

@@ -96,7 +96,10 @@ struct bzd_undo {
     uint8_t bytes[];
 };
 
-/** Returns what an entry of an undo log costs, as the number of bytes that a copy moves in the same time. */
+/**
+ * Returns the cost of applying an undo log entry, as the number of bytes that could be copied in the same
+ * time.
+ */
 static inline size_t bzd_undo_cost(const struct bzd_undo *undo) {
     return 64 + (size_t)undo->size;
 }

@@ -4,9 +4,9 @@
  *
  * The heap keeps a linked list of the buffers that no write has stored yet, which are called *listed*. A
  * write recognizes a buffer by the address and size of its value, so every call that stores a string can
- * share the blob. A listed buffer counts as a spare block, which the memory limit leaves out. The buffer owns
- * a reference until bzd_string_buffer_deinit(), so the blob is neither patched in place nor moved while the
- * user may read it.
+ * share the blob. A listed buffer counts as a spare block, which does not count against the memory limit. The
+ * buffer owns a reference until bzd_string_buffer_deinit(), so the blob is neither patched in place nor moved
+ * while the user may read it.
  */
 #ifndef BZD_STRING_BUFFER_H
 #define BZD_STRING_BUFFER_H

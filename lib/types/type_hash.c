@@ -79,7 +79,7 @@ struct bzd_slice bzd_type_hash_value(struct bzd_heap *heap, const uint8_t *entry
 
 /** Returns the bytes that these fields take in a page, or 0 if they are too large to reserve room for. */
 static uint32_t room_for(const blitzdb_element fields[], size_t count) {
-    enum { ROOM_MAX = 512, BESIDE_FIELD = 3, FIELD_MAX = 240 /* fits in a page */ };
+    enum { ROOM_MAX = 512, BESIDE_FIELD = 3, FIELD_MAX = 240 /* a field up to this size fits in a page */ };
     size_t room = 0;
     for (size_t i = 0; i < count; i++) {
         const size_t size = fields[i].size + fields[i].value_size;

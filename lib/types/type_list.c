@@ -51,7 +51,7 @@ const struct bzd_type bzd_type_list = {
     .load = load_all,
 };
 
-/** A document counts as one value, however many rows it has. */
+/** Returns the length of a JSON document, which counts as one value however many rows it has. */
 static uint64_t length_of_document(const struct bzd_tree *tree) {
     return tree->root != 0;
 }

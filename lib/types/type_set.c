@@ -3,7 +3,8 @@
  * prefix is left out of its hash.
  *
  * A set of integers is an intset (intset.h) as long as that does not change the order that users may rely on:
- * either the integers came in ascending order, or the set has outgrown both its compact form and one page.
+ * either the integers were added in ascending order, or the set has outgrown both its compact form and one
+ * page.
  */
 #include "pages/integer_item.h"
 #include "pages/intset.h"

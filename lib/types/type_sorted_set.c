@@ -149,9 +149,9 @@ static blitzdb_status index_inserted(struct bzd_tree *trees, const struct bzd_pl
 }
 
 /**
- * Returns the format that the index item of a member keeps when its score changes. Keeping a name spares a
- * change of size now, and a rewrite at the next tie. The copy of a longer name is dropped to save memory,
- * unless the change may have to be undone.
+ * Returns the format that the index item of a member keeps when its score changes. Keeping a name avoids a
+ * change of size now, and a rewrite when another member gets the same score. The copy of a longer name is
+ * dropped to save memory, unless the change may have to be undone.
  */
 static struct bzd_index_item_format kept_format(const struct bzd_found *found, bool is_reversible) {
     const struct bzd_index_item_format format = bzd_name_index_format(found);
@@ -219,7 +219,8 @@ void bzd_sorted_set_end_change(struct bzd_tree *trees, const struct bzd_score_ch
     struct bzd_found found;
     if (!is_undone)
         remove_old_item(trees, old, &change->old_item);
-    else if (take_back(trees, member, &found)) /* The index item does not grow, and is no longer shared. */
+    /* This cannot fail, because the index item does not grow and is no longer shared. */
+    else if (take_back(trees, member, &found))
         (void)bzd_name_index_put(trees, old, (struct bzd_index_item_format){.kind = change->old_name_kind},
                                  &found);
 }
@@ -317,7 +318,7 @@ static bool expects_index(const struct bzd_load *load) {
            bzd_name_index_choose_kind(load->order[0]->size, false, true) == BZD_NAME_ADDRESS;
 }
 
-/** Sorts the members unless they came in order, and sets the mark of each to its ::bzd_name_kind. */
+/** Sorts the members unless they are already in order, and sets the mark of each to its ::bzd_name_kind. */
 static void sort_members(struct bzd_load *load) {
     const blitzdb_element **order = load->order;
     size_t sorted = 1;

@@ -142,7 +142,10 @@ static inline uint64_t key_of_bytes(struct bzd_slice name) {
     return load_bytes(name.data, name.size) << 8 << 8 * (7 - name.size);
 }
 
-/** Returns the sort key of an item. After an entry's name of seven bytes, it masks out the value. */
+/**
+ * Returns the sort key of an item. If an entry's name has only seven bytes, the first byte of its value is
+ * masked out.
+ */
 static uint64_t key_of(const struct bzd_heap *heap, struct bzd_slice item) {
     const uint8_t *at = item.data;
     (void)heap;
@@ -205,7 +208,8 @@ void bzd_row_find(const struct bzd_tree *trees, const struct bzd_row_name *name,
 
 void bzd_row_find_next(const struct bzd_tree *trees, const struct bzd_row_name *name,
                        struct bzd_found *found) {
-    enum { STEPS_MAX = 12 }; /* When a few consumers take turns, one's rows are at most this far apart. */
+    /* If a few consumers alternate, the rows of one consumer are at most this far apart. */
+    enum { STEPS_MAX = 12 };
     const struct bzd_slice bytes = {name->bytes, name->size};
     const struct search search = {{key_of_parts(bytes, name->rest), is_before, bytes}, name->rest};
     for (unsigned i = 0; found->is_there && i < STEPS_MAX && bzd_place_step(found->places, false); i++) {
@@ -285,7 +289,7 @@ static blitzdb_status put_row(struct bzd_tree *trees, const blitzdb_element *row
 
 /**
  * Puts a pending row and its index item. At the end it removes the old index item, or the new one after a
- * failure. That item's page is not shared by then, so the removal cannot fail.
+ * failure. That removal cannot fail, because the item's page is no longer shared.
  */
 static blitzdb_status put_pending(struct bzd_tree *trees, const blitzdb_element *row,
                                   struct bzd_found *found) {
@@ -367,7 +371,10 @@ static blitzdb_status apply(struct bzd_tree *trees, const struct bzd_edit *edit,
 
 /* -- Bulk loading ------------------------------------------------------------------------------------ */
 
-/** Pending rows are not appended in bulk, because each also needs an item in the second tree. */
+/**
+ * Returns true if the rows ascend, and all belong after the existing rows. Pending rows are refused, because
+ * each also needs an item in the second tree.
+ */
 static bool can_append(const struct bzd_tree *trees, const blitzdb_element rows[], size_t count) {
     struct bzd_place place;
     for (size_t i = 0; i < count; i++)

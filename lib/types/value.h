@@ -2,10 +2,11 @@
  * @file
  * @brief Operations on a value of any type, for the store, the log and snapshots.
  *
- * Where the entry of a string has its bytes, the entry of a collection has an *anchor*: its version and the
- * roots of its trees, in 6 bytes each. The entry is an owner of these roots. A `struct bzd_value` is a
- * decoded anchor. It is borrowed from the entry unless it was retained, which makes it a *read view*: later
- * writes copy the pages that they change (copy-on-write), so the view stays as it was.
+ * The entry of a string holds the string's bytes. The entry of a collection holds an *anchor* instead, which
+ * consists of its version and the roots of its trees, in 6 bytes each. The entry is an owner of these roots.
+ * A `struct bzd_value` is a decoded anchor. It is borrowed from the entry unless it was retained, which makes
+ * it a *read view*: later writes copy the pages that they change (copy-on-write), so the view stays as it
+ * was.
  *
  * The *version* counts the records that have changed the collection; see record.h.
  */

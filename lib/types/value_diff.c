@@ -162,7 +162,7 @@ bool bzd_value_diff_is_done(const struct bzd_value_diff *diff) {
            diff->new_rank == bzd_value_count(&diff->new_value);
 }
 
-/** Releases the old view, and with it the pages that were copied before the new view was taken. */
+/** Releases the old view, which frees the pages that only it still holds. */
 static void forget_old_value(struct bzd_value_diff *diff) {
     bzd_value_release(&diff->old_value);
     bzd_value_init(&diff->old_value, diff->new_value.trees->home, NULL);

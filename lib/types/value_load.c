@@ -24,7 +24,8 @@ static bool can_load(const struct bzd_value *value, const struct bzd_load *load)
         return false;
     if (type->can_append != NULL)
         return type->can_append(value->trees, load->elements, load->count);
-    /* If the first name exists, the call probably updates elements, and each would be searched for twice. */
+    /* If the first name exists, the call probably updates elements, and a load would search for each of them
+     * twice. */
     if (has_element(value, load->elements))
         return false;
     for (size_t i = 0; i < load->count; i++)

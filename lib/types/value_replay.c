@@ -2,7 +2,10 @@
 
 #include "types/value_load.h"
 
-/** Most records have few PUTs, which are collected on the stack. The limit bounds the memory for others. */
+/**
+ * Most records have few PUTs, which are collected on the stack. PUTS_MAX limits the memory for larger
+ * records.
+ */
 enum { FEW_PUTS = 32, PUTS_MAX = 2048 };
 
 /** Consecutive PUTs that are decoded but not yet applied. */
@@ -33,7 +36,7 @@ static blitzdb_status collect(struct bzd_value *value, struct puts *puts, const 
 blitzdb_status bzd_value_replay(struct bzd_value *value, struct bzd_slice edits) {
     struct bzd_cursor cursor = bzd_cursor_over(edits);
     struct bzd_edit edit;
-    struct puts puts; /* It is not zeroed, because that would be slow. */
+    struct puts puts; /* Zeroing the whole structure would be slow. */
     blitzdb_status status = BLITZDB_OK;
     puts.elements = puts.few;
     puts.count = 0;
