@@ -1,6 +1,8 @@
 #include "waiting/closing.h"
 
-/* The lowest bit of `waits.calls` says that the database is being closed, and the others count the calls. */
+/*
+ * The lowest bit of `waits.calls` is set while the database is being closed. The other bits count the calls.
+ */
 enum { CLOSING_BIT = 1, ONE_CALL = 2 };
 
 void bzd_closing_enter(struct bzd_core *core) {

@@ -2,7 +2,10 @@
 
 #include "write/core.h"
 
-/** A cancel may run in a signal handler, so it walks the list without the mutex. */
+/**
+ * A cancel token. A cancel may run in a signal handler, so it walks the list of subscriptions without the
+ * mutex.
+ */
 struct blitzdb_cancel_token {
     blitzdb_env env;        /**< a copy, because the token may outlive the database */
     struct bzd_mutex mutex; /**< guards changes of the list */

@@ -3,7 +3,7 @@
 #include "waiting/closing.h"
 #include "write/spot.h"
 
-/** A queue is never empty. */
+/** The calls that wait for one condition on one key. A queue is never empty. */
 struct bzd_wait_queue {
     struct bzd_watch watch;
     struct bzd_shard *shard;
