@@ -1,4 +1,4 @@
-# How data changes, in the order in which the files build on each other: sections, the log, reclaiming memory,
+# The write path. The files are listed in the order of their dependencies: sections, the log, reclaiming memory,
 # admission of writes, transactions, and background maintenance.
 target_sources(
     blitzdb_internal

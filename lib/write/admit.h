@@ -11,7 +11,8 @@
 /**
  * Checks that a write may proceed, and makes room for the `growth` bytes of keys and values that it adds. A
  * `growth` of 0 means that the write frees memory, or adds so little that it is never refused for memory.
- * Returns MEMORY_LIMIT if there is no room, INVALID in a read-only section, or the log's refusal.
+ * Returns MEMORY_LIMIT if there is no room, INVALID in a read-only section, or the error with which the log
+ * refuses records.
  */
 blitzdb_status bzd_admit(const blitzdb *db, size_t growth);
 

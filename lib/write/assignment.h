@@ -25,7 +25,7 @@ struct bzd_assignment {
 };
 
 /**
- * Returns false if the collection has taken the database past the memory limit, and eviction would not help.
+ * Returns false if the collection has made the database exceed its memory limit, and eviction would not help.
  */
 bool bzd_assignment_can_fit(const struct bzd_assignment *assignment, const blitzdb *db);
 

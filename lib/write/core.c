@@ -33,10 +33,8 @@ void bzd_core_free_detached(struct bzd_core *core) {
 
 void bzd_core_report_expired(struct bzd_core *core, struct bzd_shard *shard, unsigned keyspace,
                              uint64_t hash) {
-    /*
-     * If the background thread is about to wait, it misses the signal and sleeps until the deadline that it
-     * knows.
-     */
+    /* If the background thread is about to wait, it misses this signal, and sleeps until its next known
+     * deadline. */
     if (!core->is_replica && bzd_shard_report_expired(shard, keyspace, hash) && core->has_thread)
         bzd_condition_signal_all(&core->wake);
 }

@@ -13,7 +13,7 @@ struct direct_write {
     blitzdb *db;
     struct bzd_spot spot;
     bzd_ref ref;            /**< 0 if the key is absent */
-    struct bzd_entry entry; /**< An absent key has an empty string without an expiry here. */
+    struct bzd_entry entry; /**< For an absent key, this is an empty string without an expiry. */
     int64_t now_ms;         /**< 0 if the clock has not been read */
     blitzdb_status status;
     bool is_published;
@@ -40,7 +40,7 @@ static bool begin(struct direct_write *write, blitzdb *db, struct bzd_slice key,
     if (write->status != BLITZDB_OK)
         return false;
     const struct bzd_table *table = bzd_spot_table(spot);
-    if (needs_time) { /* The clock is read while the bucket is being loaded. */
+    if (needs_time) { /* Prefetch the bucket, and read the clock while it loads. */
         struct bzd_probe probe;
         bzd_probe_begin(&probe, table, spot->hash);
         write->now_ms = bzd_clock_ms(db);
@@ -152,7 +152,7 @@ static bool end(struct direct_write *write, const struct bzd_entry *next, bool h
     return true;
 }
 
-/** Returns true if a key can get this expiry, which is neither past nor out of range. */
+/** Returns true if this expiry is in the future and not out of range. */
 static inline bool is_ahead(const struct direct_write *write, int64_t expire_at_ms) {
     return expire_at_ms > 0 && expire_at_ms > write->now_ms && expire_at_ms <= BLITZDB_EXPIRE_MAX_MS;
 }

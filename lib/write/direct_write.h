@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Writes one key without a transaction, which is the short path of SET with options, EXPIRE and INCR.
+ * @brief Writes one key without a transaction, as the fast path of SET with options, EXPIRE and INCR.
  *
  * A transaction stages a new entry for almost every change, because a later change may fail. A direct write
  * makes a single change, so it appends the record and then changes the entry in place if its layout stays the

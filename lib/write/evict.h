@@ -27,9 +27,9 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth);
 uint64_t bzd_evict_ceiling(const struct bzd_core *core);
 
 /**
- * Returns the memory that compression has freed during a load to the system, and recompresses values until
- * the data and the allocator's overhead fit within the limit. Otherwise the first writes would evict keys
- * that fitted before. It evicts nothing.
+ * Makes freshly loaded data fit the memory limit. It gives the memory that compression has freed back to the
+ * system, and recompresses values until the data and the allocator's overhead fit within the limit. Otherwise
+ * the first writes would evict keys that fitted before. It evicts nothing.
  */
 void bzd_evict_fit_after_load(struct bzd_core *core);
 

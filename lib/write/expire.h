@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Removes keys and elements of collections when their deadlines have come.
+ * @brief Removes keys and elements of collections when they expire.
  *
  * The callers must hold no lock, and several threads may call at once.
  */

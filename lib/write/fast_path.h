@@ -3,8 +3,9 @@
  * @brief The data that the fast path of a call on one string needs to find its shard. Each of the first few
  * stored keyspaces (see store/keyspaces.h) has its own copy of this data.
  *
- * A fast path without shards is *closed*, and sends the call along the general path. That is so if the handle
- * belongs to a section, if the processor has no AES, and in a forked child, which finds this memory wiped.
+ * A fast path without shards is *closed*, and sends the call along the general path. A fast path is closed if
+ * the handle belongs to a section, if the processor has no AES, and in a forked child, which finds this
+ * memory wiped.
  *
  * A handle points to its fast path. Swapping two keyspaces changes the pointer while all shards are locked
  * for writing. So a call has the right shard if the pointer is unchanged once it holds the shard's lock.
@@ -56,7 +57,7 @@ struct bzd_fast_paths {
 /** Maps the fast paths of all keyspaces, which start out closed. Returns NULL if there is no memory. */
 struct bzd_fast_paths *bzd_fast_paths_create(const blitzdb_env *env);
 void bzd_fast_paths_destroy(const blitzdb_env *env, struct bzd_fast_paths *fast_paths);
-/** Opens the fast paths if the processor has AES. No other thread uses them yet. */
+/** Opens the fast paths if the processor has AES. No other thread may be using them yet. */
 void bzd_fast_paths_open(struct bzd_fast_paths *fast_paths, const struct bzd_store *store);
 
 #endif

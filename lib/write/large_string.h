@@ -16,7 +16,8 @@ struct bzd_large_string {
     struct bzd_string_blob *replaced; /**< the key's old value, which is freed after the key is unlocked */
     struct bzd_parts_log parts;       /**< the parts of a SET record without an expiry */
     unsigned keyspace;                /**< the stored keyspace (see store/keyspaces.h) in that record */
-    bool is_joined; /**< The transaction's record uses the parts. The caller clears it if the commit fails. */
+    /** The transaction's record refers to the parts. The caller clears this if the commit fails. */
+    bool is_joined;
 };
 
 /** Returns true if a value of this size should be written with bzd_large_string_prepare(). */
@@ -30,7 +31,9 @@ void bzd_large_string_prepare(struct bzd_large_string *large, const blitzdb *db,
 /** Works like bzd_change_set() for a prepared value. */
 blitzdb_status bzd_large_string_stage(struct bzd_large_string *large, struct bzd_txn *txn,
                                       struct bzd_txn_key *txn_key, const blitzdb_set_options *options);
-/** Drops the references to both blobs and ends the parts. Call it after the transaction has ended. */
+/**
+ * Drops the references to both blobs and calls bzd_parts_log_end(). Call it after the transaction has ended.
+ */
 void bzd_large_string_end(struct bzd_large_string *large, struct bzd_core *core);
 
 #endif

@@ -333,8 +333,8 @@ static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *
 }
 
 /**
- * Returns true if the key is one of the last few that were used. Most calls use such a key, and so need no
- * hash.
+ * Returns true if the key is one of the last few that the transaction used. Most calls use such a key, which
+ * then need not be hashed.
  */
 static bool is_recent_key(const struct bzd_section *section, const blitzdb_key *key) {
     const struct bzd_optimistic *optimistic = section->optimistic;
@@ -380,7 +380,8 @@ blitzdb_status bzd_optimistic_add_keys(struct bzd_section *section, const blitzd
             find_or_add(section, &spot, bzd_slice_of(keys[i].data, keys[i].size));
         status = tracked != NULL ? use(optimistic, tracked) : BLITZDB_NO_MEMORY;
     }
-    /* A key is still alive by the transaction's clock, but other threads may have seen it as expired. */
+    /* Report a conflict if a key has not expired by the transaction's clock, but other threads may have seen
+     * it as expired. */
     if (status == BLITZDB_OK && optimistic->due_ms <= optimistic->resumed_ms)
         return bzd_optimistic_pause(section) == BLITZDB_OK ? BLITZDB_CONDITION_FAILED : BLITZDB_NO_MEMORY;
     return status;
@@ -404,7 +405,7 @@ static void become_ordinary(struct bzd_section *section) {
             shard->expired += tracked->expired_keys;
             shard->expired_elements += tracked->expired_fields;
         }
-        /* Another thread may have read the count of writes during a pause. */
+        /* Count the write again, because another thread may have read the count of writes during a pause. */
         if (is_final && optimistic->resumed_ms != 0)
             bzd_shard_count_write(shard);
         if (tracked->has_other || tracked->edits.data != NULL || tracked->undo != NULL)
@@ -432,10 +433,8 @@ blitzdb_status bzd_optimistic_commit(struct bzd_section *section) {
         return BLITZDB_OK;
     }
     blitzdb_status status = optimistic->is_working ? BLITZDB_OK : work(section);
-    /*
-     * If some changes are in the store, and memory suffices neither to add the rest nor to undo them, the
-     * loop must retry.
-     */
+    /* The loop must retry if some changes are in the store, and there is not enough memory either to add the
+     * rest or to undo them. */
     while (status == BLITZDB_OK && use_all(optimistic) != BLITZDB_OK)
         if (bzd_optimistic_pause(section) == BLITZDB_OK)
             return BLITZDB_NO_MEMORY;

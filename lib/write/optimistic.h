@@ -28,13 +28,16 @@ enum { BZD_OPTIMISTIC_ROOM_BYTES = 6144 };
 struct bzd_optimistic {
     struct bzd_tracked_key *keys;   /**< all keys that the transaction has added */
     struct bzd_tracked_key *in_use; /**< the keys that the transaction has used since the last pause */
-    /** A hash table of its keys. It is used only if there are `blocks`; until then, `keys` is searched. */
+    /**
+     * A hash table of the transaction's keys. It is used only if there are `blocks`; until then, `keys` is
+     * searched.
+     */
     struct bzd_watchers *names;
     /** The blocks for the keys that do not fit into the first ::BZD_OPTIMISTIC_ROOM_BYTES. */
     struct bzd_key_block *blocks;
-    uint8_t *room; /**< ::BZD_OPTIMISTIC_ROOM_BYTES for the next keys */
+    uint8_t *room; /**< the current block of ::BZD_OPTIMISTIC_ROOM_BYTES, for the next keys */
     size_t room_used;
-    uint64_t hash_bits; /**< a Bloom filter of its keys; each sets bit (hash mod 64) */
+    uint64_t hash_bits; /**< a Bloom filter of the keys; each sets bit (hash mod 64) */
     /** The transaction may wait for shards from this index on without breaking the lock order. */
     uint32_t locked_end;
     bool is_working;
@@ -44,7 +47,8 @@ struct bzd_optimistic {
     /** The transaction's records are valid only if no snapshot begins or ends before the commit. */
     bool needs_window;
     /**
-     * The logged parts that its first record, a JOIN, refers to, or NULL. They must be valid at the commit.
+     * The logged parts to which the transaction's first record, a JOIN, refers, or NULL. They must still be
+     * valid at the commit.
      */
     const struct bzd_parts_log *joined;
     int64_t resumed_ms;  /**< when the transaction last resumed, or 0 if it has never paused */
@@ -52,10 +56,10 @@ struct bzd_optimistic {
     /* The following fields validate the transaction after a pause. */
     /** The transaction's watches set this flag when another writer changes one of its keys. */
     _Atomic bool has_conflict;
-    int64_t due_ms; /**< None of its keys expires before this time. */
+    int64_t due_ms; /**< None of the transaction's keys expires before this time. */
     uint64_t map_version, window, writes;
     uint32_t unique_indexes_made;
-    struct bzd_shard_set shards; /**< the shards of all its keys */
+    struct bzd_shard_set shards; /**< the shards of all keys of the transaction */
 };
 
 /** Implements blitzdb_section_add_keys(). A zeroed structure with `due_ms` and `room` set is paused and has

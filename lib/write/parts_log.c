@@ -4,7 +4,7 @@
 
 enum {
     UNSYNCED_MAX = 1024 * 1024,
-    PIECE_BYTES = 256 * 1024,  /* At most two pieces of paced parts are uncommitted. */
+    PIECE_BYTES = 256 * 1024,  /* At most two chunks of this size are uncommitted. */
     BYTES_IN_PART = 64 * 1024, /* the size of one element of encoded records */
     UNLOCKED_COMPUTATIONS_MAX = 3,
 };
@@ -41,7 +41,7 @@ struct attempt {
     struct bzd_parts_log *parts;
     bool is_locked;
     uint64_t position;  /**< the log position after the last record */
-    uint64_t piece_end; /**< the log position after the previous piece, or 0 */
+    uint64_t piece_end; /**< the log position after the previous chunk, or 0 */
     size_t bytes_in_piece;
 };
 
@@ -57,8 +57,8 @@ static blitzdb_status append(struct attempt *attempt, const struct bzd_record *r
 }
 
 /**
- * Counts a record towards the current piece, which is a run of parts of about PIECE_BYTES. When that piece
- * is full, this waits until the previous piece is committed.
+ * Counts a record towards the current chunk, which is a run of parts of about PIECE_BYTES. If the parts are
+ * paced and that chunk is full, this waits until the previous chunk is committed.
  */
 static blitzdb_status pace(struct attempt *attempt, size_t size) {
     attempt->bytes_in_piece += size;
@@ -72,8 +72,9 @@ static blitzdb_status pace(struct attempt *attempt, size_t size) {
 }
 
 /**
- * Writes the WAL, and syncs it now and then. Other threads can keep writing during this sync, whereas they
- * must wait during the sync that ends a WAL segment. Syncing here keeps that later sync short.
+ * Writes the WAL, and syncs it whenever more than UNSYNCED_MAX bytes are unsynced. Other threads can keep
+ * writing during this sync, whereas they must wait during the sync that ends a WAL segment. Syncing here
+ * keeps that later sync short.
  */
 static blitzdb_status write_out(struct bzd_log *log) {
     bzd_log_relieve(log);

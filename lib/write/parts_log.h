@@ -5,13 +5,13 @@
  *     a collection       PART ... PART   ADOPT      the parts hold its elements
  *     encoded records    PART ... PART   JOIN       the parts hold their bytes (consensus mode only)
  *
- * The parts are logged without the locks of any key, so other writes pass between them. On a leader they are
- * *paced* if the application's callback agrees (blitzdb/large_change.h): only a few are uncommitted at a
- * time.
+ * The parts are logged without the locks of any key, so other writes may be logged between them. On a leader
+ * they are *paced* if the application's callback agrees (blitzdb/large_change.h): only a few are uncommitted
+ * at a time.
  *
  * A replay that begins after the first part would miss that part, so the parts become invalid when a snapshot
- * begins. Paced parts take long, and make the log so large that a snapshot is due. They therefore delay
- * snapshots, unless a snapshot has been waiting already.
+ * begins. Logging paced parts takes a long time, and makes the log so large that a snapshot becomes due.
+ * Paced parts therefore delay snapshots, unless a snapshot has already been delayed.
  */
 #ifndef BZD_PARTS_LOG_H
 #define BZD_PARTS_LOG_H
@@ -64,7 +64,7 @@ static inline struct bzd_record bzd_parts_log_join(const struct bzd_parts_log *p
         .type = BZD_RECORD_JOIN, .number = parts->number, .count = (uint32_t)parts->count};
 }
 
-/** Notes that a logged record refers to the parts, so that they need no FORGET record. */
+/** Records that a logged record refers to the parts, so that they need no FORGET record. */
 static inline void bzd_parts_log_note_use(struct bzd_parts_log *parts) {
     if (parts->unused == parts->number)
         parts->unused = 0;

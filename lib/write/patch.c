@@ -23,7 +23,7 @@ enum { UNCHANGED_BYTES_MAX = 4 };
 
 /* -- In place ---------------------------------------------------------------------------------------- */
 
-/** The references to a key's current blob that the key itself holds. */
+/** Describes which references to a key's current blob belong to the key itself. */
 struct owners {
     bool has_table;                  /**< The entry in the table owns the blob. */
     struct bzd_tracked_key *tracked; /**< the tracked key whose rollback state owns the blob, or NULL */
@@ -156,10 +156,9 @@ static bool logs_range(const struct bzd_txn *txn, const struct bzd_txn_key *txn_
 static blitzdb_status reserve_range(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
                                     const struct bzd_record *record, struct bzd_patch patch) {
     blitzdb_status status = BLITZDB_OK;
+    /* A SET that the commit would have made in place has no staged entry yet, so create one. */
     if (txn_key->change == BZD_CHANGE_SET && txn_key->staged == 0 && txn_key->now.blob == NULL)
-        status =
-            bzd_txn_stage_entry(txn_key, &txn_key->now,
-                                BZD_CHANGE_SET); /* The commit would have overwritten the value in place. */
+        status = bzd_txn_stage_entry(txn_key, &txn_key->now, BZD_CHANGE_SET);
     if (status == BLITZDB_OK && txn_key->change == BZD_CHANGE_SET)
         status = bzd_txn_record_set(txn, txn_key);
     return status == BLITZDB_OK
@@ -177,8 +176,8 @@ static void record_range(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const
     if (txn->last_patched != txn_key || record->type == BZD_RECORD_PATCH_NEW)
         bzd_txn_record(txn, txn_key, record);
     txn->last_patched = txn_key;
-    /* Log the bytes from the patched string. The caller's may have been in the old one, and be gone by now.
-     */
+    /* Log the bytes from the patched string, because the caller's bytes may have been in the old string,
+     * which may be freed by now. */
     patch.bytes.data = (const uint8_t *)txn_key->now.value.data + patch.offset;
     records->size = (size_t)(bzd_record_add_range(records->data + records->size, patch) - records->data);
 }

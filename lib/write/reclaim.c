@@ -50,7 +50,7 @@ static uint64_t ceiling_of(uint64_t limit) {
 
 /**
  * Returns the memory footprint. Memory that is kept only for readers is left out, because it is freed when
- * they have finished. So are string buffers, because the write that stores one makes room for it.
+ * they have finished. String buffers are left out too, because the write that stores one makes room for it.
  */
 static uint64_t footprint_of(const struct bzd_core *core) {
     const struct bzd_store *store = &core->store;
@@ -60,7 +60,7 @@ static uint64_t footprint_of(const struct bzd_core *core) {
     return minus(bytes, load(&store->retired_bytes) + bzd_heap_buffer_bytes(&store->heap));
 }
 
-/** Returns the slack without the idle pages, which can be given back at any time. */
+/** Returns the slack (see reclaim.h) without the idle pages, which can be given back at any time. */
 static uint64_t slack_of(const struct bzd_core *core) {
     uint64_t others = bzd_store_claimed_bytes(&core->store);
     for (unsigned i = 0; i < BZD_ARENAS; i++)
@@ -187,7 +187,7 @@ static void continue_pass(struct bzd_core *core) {
 }
 
 /**
- * Resets the state if the limit has changed, and tells the arenas how scarce memory is. Returns false if
+ * Resets the state if the limit has changed, and sets the scarcity level of the arenas. Returns false if
  * there is no limit, or if it is too small to apply to the footprint.
  */
 static bool follow_limit(struct bzd_core *core) {
@@ -298,7 +298,8 @@ static bool work_after_compression(struct bzd_core *core) {
         reclaim->plans_left = PLANS_AFTER_COMPRESSION;
     } else if (reclaim->plans_left == 0) {
         return false;
-    } else if (discard_idle(core) < DISCARD_BYTES) { /* Under writes, a few pages are always idle. */
+        /* Plan as soon as few pages are idle, because under writes some always are. */
+    } else if (discard_idle(core) < DISCARD_BYTES) {
         reclaim->plans_left--;
         plan(core);
     }

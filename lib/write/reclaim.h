@@ -43,7 +43,7 @@ bool bzd_reclaim_is_due(const struct bzd_core *core, uint64_t demand);
 void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand, size_t growth);
 /**
  * Reports that eviction has freed `bytes` for earlier writes that did not declare their growth. If that is a
- * large amount, compaction is planned anew, because the present pass and threshold date from before the
+ * large amount, compaction is planned again, because the current pass and threshold date from before the
  * eviction.
  */
 void bzd_reclaim_note_growth(struct bzd_core *core, uint64_t bytes);

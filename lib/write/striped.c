@@ -150,7 +150,8 @@ static blitzdb_status reserve_room(const struct bzd_txn_key *key) {
 }
 
 static void publish_key(const struct bzd_txn *txn, struct bzd_txn_key *key) {
-    if (key->present && key->staged == 0 && key->now.expire_at_ms != 0) { /* The entry is overwritten. */
+    /* The entry is overwritten in place, so its expiry is changed separately. */
+    if (key->present && key->staged == 0 && key->now.expire_at_ms != 0) {
         struct bzd_entry old = key->now;
         old.expire_at_ms = bzd_entry_expire_at(key->old_block);
         bzd_shard_change_expiry(key->shard, key->hash, key->old_ref, &old, key->now.expire_at_ms);

@@ -27,7 +27,7 @@
 
 #include "write/distinct.h"
 
-/** What a transaction does to its keys. Each kind demands more than the one before it. */
+/** What a transaction does to its keys. Each kind has more requirements than the one before it. */
 enum bzd_striped_work {
     /**
      * The transaction sets every key, without a condition or an expiry, to the value in the key's

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The sweep: moves entries together so that memory can be given back to the system.
+ * @brief The sweep, which compacts entries so that memory can be given back to the system.
  */
 #ifndef BZD_SWEEP_H
 #define BZD_SWEEP_H

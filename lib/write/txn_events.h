@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Counts and reports what a commit does besides its writes: it creates keys, and it removes expired
- * keys and fields that maintenance has not reached yet.
+ * @brief Counts and reports the side effects of a commit. A commit may create keys, and may remove expired
+ *     keys and fields that maintenance has not reached yet.
  */
 #ifndef BZD_TXN_EVENTS_H
 #define BZD_TXN_EVENTS_H

@@ -30,14 +30,14 @@ struct bzd_txn_key {
     /** The key's entry in the table, or 0. It may have expired, and the key is then not `present`. */
     bzd_ref old_ref;
     const uint8_t *old_block; /**< the address of the entry `old_ref` */
-    /* the change that the commit will make */
+    /* These fields describe the change that the commit will make. */
     enum bzd_change change;
     bool has_records;        /**< The transaction has encoded records about this key. */
     uint32_t expired_fields; /**< the number of expired fields that the edits overwrite or drop */
     /** The block to publish. It is 0 if there is none, or if the entry in the table was changed in place. */
     bzd_ref staged;
     struct bzd_undo *undo; /**< the undo log for patches that were made in place */
-    /* the key's state as the transaction sees it, including staged changes */
+    /* These fields are the key's state as the transaction sees it, including staged changes. */
     bool present;
     bool had_expired;     /**< The entry in the table had expired when the transaction began. */
     struct bzd_entry now; /**< valid if `present` */

@@ -199,5 +199,5 @@ blitzdb_status bzd_txn_log_sync_if_due(struct bzd_core *core) {
 }
 
 void bzd_txn_log_pause(void *core) {
-    (void)bzd_txn_log_sync_if_due(core); /* The log itself records a failure. */
+    (void)bzd_txn_log_sync_if_due(core); /* A failure is kept in the log's status. */
 }

@@ -7,8 +7,8 @@
  *     settle       without locks: waits for a write or a sync if the durability requires it
  *
  * A section collects the records that are appended through its handles, and appends them as one batch when it
- * ends. A database without a log of its own logs only while a snapshot is being written, for the sake of that
- * snapshot. If a record cannot be logged then, the snapshot fails and the write succeeds.
+ * ends. A database without a log of its own logs only while a snapshot is being written, because that
+ * snapshot needs the records. If a record cannot be logged then, the snapshot fails and the write succeeds.
  */
 #ifndef BZD_TXN_LOG_H
 #define BZD_TXN_LOG_H
@@ -41,7 +41,7 @@ blitzdb_status bzd_txn_log_append_begin(const blitzdb *db, size_t size, uint32_t
 void bzd_txn_log_append_end(const blitzdb *db, size_t size, uint32_t count, uint64_t *position_out);
 
 /**
- * Notes that the log is about to get a record that needs this format version. Returns FORMAT_LIMIT if
+ * Records that the log is about to get a record that needs this format version. Returns FORMAT_LIMIT if
  * blitzdb_format_limit() forbids that version.
  */
 blitzdb_status bzd_txn_log_need_format(const blitzdb *db, uint32_t format);
@@ -78,7 +78,7 @@ static inline bool bzd_txn_log_is_settled(const blitzdb *db, uint64_t position) 
 blitzdb_status bzd_txn_log_sync(struct bzd_core *core, uint64_t position);
 /** Syncs the log if a write relies on the interval sync and the interval has passed. */
 blitzdb_status bzd_txn_log_sync_if_due(struct bzd_core *core);
-/** Calls bzd_txn_log_sync_if_due(). A snapshot uses it as its callback between two pieces of work. */
+/** Calls bzd_txn_log_sync_if_due(). A snapshot uses it as its callback between two steps. */
 void bzd_txn_log_pause(void *core);
 
 #endif
