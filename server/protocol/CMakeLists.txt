@@ -1,4 +1,4 @@
-# RESP: from bytes to arguments, and answers as bytes.
+# Parses RESP commands into arguments, and encodes replies.
 target_sources(
     blitzdb_server_core
     PRIVATE resp.c

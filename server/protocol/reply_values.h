@@ -34,8 +34,8 @@ struct bzs_reply_values {
 bool bzs_reply_values_add(struct bzs_reply_values **list, const struct bzs_reply_value *value);
 
 /**
- * Records that `size` bytes were sent, starting at offset `at` of the stream, in which buffered bytes and
- * values alternate. Returns how many of them came from the buffer.
+ * Records that `size` bytes were sent, starting at stream offset `at`. Those bytes may be a mix of buffered
+ * bytes and values. Returns how many of them came from the buffer.
  */
 size_t bzs_reply_values_consume(struct bzs_reply_values **list, uint64_t at, size_t size);
 

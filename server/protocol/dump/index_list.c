@@ -62,7 +62,7 @@ void bzs_index_list_add(struct bzs_reply *list, unsigned keyspace, const blitzdb
     }
 }
 
-/** After a failure, every read returns zero or NULL. */
+/** A cursor over an encoded list. After a failure, every read returns zero or NULL. */
 struct reader {
     struct bzs_slice rest;
     bool has_failed;

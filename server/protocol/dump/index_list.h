@@ -26,7 +26,7 @@ enum { BZS_INDEX_PREFIXES_MAX = 1024 };
 
 /** A decoded index. It points into the list and into itself, so it must not be copied. */
 struct bzs_listed_index {
-    struct bzs_slice bytes; /**< The encoded form, which is a list of one index. */
+    struct bzs_slice bytes; /**< The index in its encoded form, as a list with a single entry. */
     unsigned keyspace;
     blitzdb_index index;
     blitzdb_bytes prefixes[BZS_INDEX_PREFIXES_MAX];

@@ -56,7 +56,7 @@ static void skip_module(struct bzs_rdb_file *file) {
 
 static void skip_array(struct bzs_rdb_file *file) {
     uint64_t count = bzs_rdb_take_length(&file->cursor);
-    (void)skip_tagged(file, "0L"); /* This is the array's insert position. */
+    (void)skip_tagged(file, "0L"); /* Skip the array's insert position. */
     for (; count > 0 && bzs_rdb_is_good(&file->cursor); count--) {
         skip_simple(file, 'L');
         (void)skip_tagged(file, "S88S");
@@ -98,7 +98,9 @@ void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes) {
         bzs_rdb_fail(&file->cursor, BZS_RDB_UNKNOWN);
 }
 
-/** Returns true if the library can read the value at the cursor. Of the modules' types it knows only JSON. */
+/**
+ * Returns true if the library can read the value at the cursor. JSON is the only module type that it knows.
+ */
 static bool is_supported(const struct bzs_rdb_file *file, unsigned encoding) {
     struct bzs_rdb_cursor probe = file->cursor;
     if (encoding == ENCODING_MODULE)

@@ -41,7 +41,7 @@ extern const char *const bzs_rdb_loss_names[BZS_RDB_LOSS_COUNT];
 /** A file that is being written. The caller sets the first three members and zeroes the others. */
 struct bzs_rdb_writer {
     enum bzs_rdb_target target;
-    blitzdb_rdb_output_fn output; /**< This function receives many small pieces, so it should buffer them. */
+    blitzdb_rdb_output_fn output; /**< This function receives many small writes, so it should buffer them. */
     void *user;
 
     blitzdb_status status; /**< The first failure, after which nothing more is written. */
