@@ -178,7 +178,7 @@ static bool scan(struct scanner *scanner) {
 }
 
 /**
- * Feeds the source to Lua's parser in small pieces, so that the compilation can be stopped between them. Some
+ * Feeds the source to Lua's parser in small chunks, so that the compilation can be stopped between them. Some
  * sources take quadratic time to parse.
  */
 static const char *read_piece(lua_State *lua, void *context, size_t *size_out) {

@@ -23,8 +23,9 @@ void bzs_function_store_invalidate(struct bzs_server *server) {
 }
 
 /**
- * Returns true if a host program's database has libraries although none were counted. The position of a
- * replica cannot show this change, because it is 0 both before the first snapshot and after the promotion.
+ * Returns true if the server is embedded in a host program, and its database has received libraries although
+ * none were counted. The position of a replica cannot reveal this change, because it is 0 both before the
+ * first snapshot and after the promotion.
  */
 static bool has_received_libraries(const struct bzs_call *call) {
     const uint64_t none = pack_counts((struct bzs_function_counts){0, 0});

@@ -22,8 +22,8 @@ enum { LIBRARIES = 1, FUNCTIONS, STORED };
 #define CURRENT "functions"
 
 /**
- * Describes the stored libraries that a set was built from. It is zeroed whenever the set may differ from
- * them.
+ * Describes the stored libraries that a set was built from. The structure is zeroed whenever the set may
+ * differ from those libraries.
  */
 struct stored {
     bool is_known;

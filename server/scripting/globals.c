@@ -71,7 +71,10 @@ static void push_globals(lua_State *lua) {
     lua_setfield(lua, -2, "server");
 }
 
-/** Strings look up their methods in the real `string` table, but getmetatable("") exposes only proxies. */
+/**
+ * Protects the metatable of strings. Strings look up their methods in the real `string` table, but
+ * getmetatable("") exposes only proxies.
+ */
 static void protect_string_metatable(lua_State *lua, int globals) {
     lua_getfield(lua, globals, "string");
     lua_pushliteral(lua, "");

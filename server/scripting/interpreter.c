@@ -12,7 +12,8 @@ enum {
     HUGE_BYTES = 4 * 1024 * 1024, /* Filling a block of this size takes a millisecond. */
     SPARE_BYTES_MAX = 1024 * 1024,
     KEPT_BYTES_MAX = 32 * 1024 * 1024,
-    /* A thread's stack has at least 1 MiB. Commands and Lua's parser use the rest. */
+    /* The C stack that a script may use. A thread has at least 1 MiB, and commands and Lua's parser use the
+     * rest. */
     STACK_BYTES_MAX = 400 * 1024,
 };
 
@@ -185,7 +186,7 @@ static lua_State *new_malloc_state(void) {
 static void *take_spare(struct bzs_interpreter *interpreter, size_t size) {
     void **block = interpreter->spare[size];
     interpreter->spare[size] = *block;
-    /* The next block was freed long ago, so it is probably not in the CPU cache. */
+    /* Prefetch the next block, which was freed long ago and is probably not in the CPU cache. */
     __builtin_prefetch(*block, 1);
     interpreter->spare_bytes -= size;
     return block;

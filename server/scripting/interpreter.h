@@ -50,7 +50,7 @@ struct bzs_interpreter {
     lua_State *lua;
     lua_Alloc allocate; /**< LuaJIT's own allocator, which frees everything when the state is closed. */
     void *heap;
-    size_t used, reported; /**< The bytes in use, and the part of them that the server's total includes. */
+    size_t used, reported; /**< The bytes in use, and the amount last added to the server's total. */
     /** The number of allocated blocks that are so large that one instruction on them may be slow. */
     size_t large_count;
     size_t work;      /**< The work done in C since the last tick. */

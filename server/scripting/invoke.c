@@ -160,10 +160,10 @@ static void call_with_arguments(lua_State *lua, const struct bzs_call *call, boo
 }
 
 /*
- * A script that turns out to be long on a worker is rolled back and runs again in the job pool. To avoid that
- * waste, a script whose last two runs were long starts in the job pool, until one of its runs is short. A
- * slot of `long_scripts` holds a hash of the script's name. Its lowest bit is set after the second long run.
- * A collision or a race costs only time.
+ * Returns the hash of a script's name for `long_scripts`. A script that turns out to be long on a worker is
+ * rolled back and runs again in the job pool. To avoid that waste, a script whose last two runs were long
+ * starts in the job pool, until one of its runs is short. The lowest bit of the stored hash is set after the
+ * second long run. A collision or a race costs only time.
  */
 
 static uint64_t hash_of_name(const char *name) {

@@ -10,7 +10,9 @@
 /** `%g` writes an exponent for numbers below 10^EXPONENT_MIN. */
 enum { EXPONENT_MIN = -4 };
 
-/** Returns the power for an exponent from EXPONENT_MIN to 17. Each inexact one is just above its true value.
+/**
+ * Returns 10^exponent for an exponent from EXPONENT_MIN to 17. Each inexact result is just above the true
+ * value.
  */
 static double power_of_ten(int exponent) {
     static const double powers[] = {1e-4, 1e-3, 1e-2, 1e-1, 1e0,  1e1,  1e2,  1e3,  1e4,  1e5,  1e6,

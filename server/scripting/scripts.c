@@ -40,9 +40,9 @@ static bool create(struct bzs_server *server) {
 }
 
 /**
- * Brings the cache in line with the Raft group's replicated script store. It clears the cache after the
- * group's scripts were flushed. On a new leader it makes the interpreters compile their scripts again.
- * Compiling a script replicates it, so the scripts that only this member knows reach the store.
+ * Synchronizes the cache with the Raft group's replicated script store. It clears the cache after the group's
+ * scripts were flushed. On a new leader it makes the interpreters compile their scripts again. Compiling a
+ * script replicates it, so the scripts that only this member knows reach the store.
  */
 static void follow_store(const struct bzs_server *server) {
     struct bzs_scripts *scripts = server->scripts;

@@ -25,8 +25,8 @@ enum { BZS_LONG_SCRIPT_SLOTS = 64 };
 struct bzs_scripts {
     struct bzs_script_cache cache;
     /**
-     * The values of the same counters in the Raft group's script store (session/shared/script_store.h) when
-     * the cache was last brought in line with that store.
+     * The values of the counters of the same names in the Raft group's script store
+     * (session/shared/script_store.h), as of the last time that the cache was synchronized with that store.
      */
     _Atomic uint64_t clearings, leaderships;
     /** The approximate memory of all interpreters, as of their last scripts. */

@@ -13,7 +13,10 @@ void bzs_lua_buffer_init(struct bzs_lua_buffer *out, lua_State *lua) {
     out->slot = lua_gettop(lua);
 }
 
-/* The new capacity cannot overflow, because Lua refuses strings and blocks of 2 GiB or more. */
+/*
+ * Grows the buffer. The new capacity cannot overflow, because Lua refuses strings and blocks of 2 GiB or
+ * more.
+ */
 void bzs_lua_buffer_grow(struct bzs_lua_buffer *out, size_t more) {
     bzs_lua_count_work(out->lua, out->size / 8);
     out->capacity += more > out->capacity ? more : out->capacity;
@@ -81,8 +84,9 @@ bool bzs_table_is_array(lua_State *lua, int *last_out, int *count_out) {
 }
 
 /*
- * An iterator keeps the keys alive. The Lua stack is the cheapest place for them, but nested tables share it,
- * so the keys that do not fit go into a list. These are the offsets from the table's stack index.
+ * The stack slots in which an iterator keeps the keys alive, as offsets from the table's stack index. The Lua
+ * stack is the cheapest place for the keys. Nested tables share that stack, so the keys that do not fit go
+ * into a list.
  */
 enum { OVERFLOW_LIST = 1, FIRST_KEY };
 

@@ -40,7 +40,10 @@ static int math_randomseed(lua_State *lua) {
     return 0;
 }
 
-/** As in Lua 5.1, a second argument is ignored. LuaJIT would use it as the base. */
+/**
+ * Implements math.log(). As in Lua 5.1, a second argument is ignored, whereas LuaJIT would use it as the
+ * base.
+ */
 static int math_log(lua_State *lua) {
     lua_pushnumber(lua, log(luaL_checknumber(lua, 1)));
     return 1;

@@ -12,7 +12,7 @@
 
 #include "scripting/state.h"
 
-/** Each table ends with a nameless row. */
+/** Each table ends with a row whose name is NULL. */
 extern const luaL_Reg bzs_lua_base[], bzs_lua_coroutine[], bzs_lua_table[], bzs_lua_math[], bzs_lua_string[];
 
 /** Pushes the table `redis`. */
