@@ -1,8 +1,8 @@
-# Compiles each file of a release build for what it is used for. The stripped shared library must stay under 700 KiB,
+# Chooses the optimization for each file of a release build. The stripped shared library must stay under 700 KiB,
 # so it has objects of its own, which are optimized for size unless they are `hot`. The static library and the server
 # have no such limit.
 
-# Look-ups and pages: only these are worth what -O3 adds.
+# Only the files for lookups and pages gain enough from -O3 to justify the larger code.
 set(fastest "^api/db_(string[.]|read_many)|^pages/p|^base/hash")
 set(writing "^json/parser|^json/node|^json/traversal|^write/txn|^write/direct|^store/shard|^store/read_view[.]|^collections/editing|request|db_collection_write|^types/value|^types/(type_sorted_set|name_index)|^pages/tree[.]|^api/db_write|^types/type_hash")
 set(rare
@@ -49,7 +49,8 @@ set(hot
     "^write/txn(_log)?[.]")
 # Every insertion or collection read runs these files. They are optimized for size, but with more inlining.
 set(warm "^(pages|table)/|^types/value[.]|^collections/reading|^store/partition")
-# What is on the stack while a function of the caller sees data. Other frames are described for debuggers only.
+# These files can be on the stack while a caller's callback runs, so they need unwind tables. The frames of other
+# files are described for debuggers only.
 set(unwound
     "^aggregate/db_"
     "^api/db_(combine|index|order|pop|query_del|search|aliases|read|stream_cursors|string)"
@@ -116,7 +117,7 @@ foreach(source IN LISTS sources)
     foreach(list IN ITEMS rare hot unwound)
         blitzdb_match(${name} ${list})
     endforeach()
-    set(flags -ffunction-sections) # the linker drops unused ones
+    set(flags -ffunction-sections) # This lets the linker drop unused functions.
     if(is_rare)
         list(APPEND flags -Os)
     elseif(NOT name MATCHES "${fastest}")
