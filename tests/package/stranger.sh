@@ -32,7 +32,7 @@ test -z "$(find /var/lib/apt/lists -name '*backports*')" || grep -rq backports /
 for program in server cli top check benchmark crashtest; do
     blitzdb-$program --version
 done
-for feature in scripts tls libcrypto groups http digest stemming io_uring; do
+for feature in scripts tls libcrypto groups http digest stemming io_uring pgo; do
     blitzdb-server --version | grep -qw -e "+$feature"
 done
 test "$(blitzdb-cli --dir build/served EVAL "return redis.call('DIGEST', 'absent') or 'ran'" 0)" = ran

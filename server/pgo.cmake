@@ -1,0 +1,43 @@
+# Profile-guided optimization (PGO) of blitzdb-server. After the ordinary server has been linked, pgo_build.cmake builds
+# a faster one in a nested build folder and replaces the program with it. The libraries and tools never get the profile,
+# because their callers use other paths than the server does.
+
+option(BLITZDB_PGO "Optimize blitzdb-server with a profile, which compiles it two more times (needs gcc and python3)" OFF)
+
+set(training ${PROJECT_SOURCE_DIR}/tests/bench/pgo_training.py)
+if(NOT blitzdb_tunes_release OR NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR NOT CMAKE_C_COMPILER_ID STREQUAL "GNU"
+   OR CMAKE_C_COMPILER_VERSION VERSION_LESS 10 OR CMAKE_CROSSCOMPILING OR NOT EXISTS ${training})
+    if(BLITZDB_PGO)
+        message(STATUS "BlitzDB: BLITZDB_PGO is ignored, because it needs a native release build with gcc 10 or later")
+    endif()
+    return()
+endif()
+find_package(Python3 3.10 COMPONENTS Interpreter QUIET)
+blitzdb_add_feature(pgo "a server that is optimized with a profile" FOUND ${Python3_Interpreter_FOUND} OPTION BLITZDB_PGO
+                    PACKAGES python3)
+if(NOT BLITZDB_PGO OR NOT Python3_Interpreter_FOUND)
+    return()
+endif()
+
+# The nested build gets the options of this one, and the paths that this one has found.
+set(folder ${CMAKE_CURRENT_BINARY_DIR}/pgo)
+set(settings "")
+get_cmake_property(names CACHE_VARIABLES)
+foreach(name IN LISTS names)
+    get_property(type CACHE ${name} PROPERTY TYPE)
+    if(NOT type MATCHES "INTERNAL|STATIC")
+        string(REPLACE UNINITIALIZED STRING type ${type})
+        string(APPEND settings "set(${name} [==[${${name}}]==] CACHE ${type} \"\")\n")
+    endif()
+endforeach()
+file(CONFIGURE OUTPUT ${folder}/settings.cmake CONTENT "@settings@" @ONLY)
+
+add_custom_command(
+    TARGET blitzdb-server
+    POST_BUILD
+    COMMAND
+        ${CMAKE_COMMAND} -Dsource=${PROJECT_SOURCE_DIR} -Dfolder=${folder} -Dgenerator=${CMAKE_GENERATOR}
+        -Dc_flags=${CMAKE_C_FLAGS} -Dlinker_flags=${CMAKE_EXE_LINKER_FLAGS} -Dpython=${Python3_EXECUTABLE}
+        -Dtraining=${training} -Dprogram=$<TARGET_FILE:blitzdb-server> -P ${CMAKE_CURRENT_SOURCE_DIR}/pgo_build.cmake
+    COMMENT "Optimizing blitzdb-server with a profile, which takes a few minutes (-DBLITZDB_PGO=OFF skips this)"
+    VERBATIM)
