@@ -9,10 +9,16 @@
 #include "base/decimal.h"
 #include "base/floating.h"
 
-/* Room taken at first, and the largest buffer that waits for further use: 64 answers of 1 KiB fit. Releasing
- * those of many clients in every turn hands their memory back to the system, which costs ten times the
- * answers. */
-enum { FIRST_CAPACITY = 16 * 1024, POOLED_MAX = 128 * 1024 };
+/*
+ * A new buffer is small, because one PUBLISH gives a buffer to each of its subscribers at once, far more than
+ * a pool holds. With larger buffers, the heap would grow and shrink again in every iteration.
+ */
+enum { FIRST_CAPACITY = 512 };
+/*
+ * A pool keeps buffers of up to this size, in which 64 replies of 1 KiB fit. Releasing the buffers of many
+ * clients in every iteration would return their memory to the system, which costs ten times the replies.
+ */
+enum { POOLED_MAX = 128 * 1024 };
 /*
  * The first places of a pool may hold larger buffers. A client that keeps fetching large replies then does
  * not pay for growing a buffer, and for its page faults, each time.

@@ -154,6 +154,17 @@ Test(reply, pool) {
     bzs_reply_pool_deinit(&pool);
 }
 
+/* One message to thousands of subscribers needs a buffer for each, so a buffer is sized by its contents. */
+Test(reply, buffer_grows_with_its_contents) {
+    static const char message[100];
+
+    for (int i = 1; i <= 100; i++) {
+        bzs_reply_bulk(&reply, message, sizeof message);
+
+        cr_assert_leq(reply.capacity, 512 + 2 * reply.size);
+    }
+}
+
 /* A pool keeps two buffers of several hundred KiB, and releases any further ones. */
 Test(reply, pool_keeps_few_large_buffers) {
     static const char value[400 * 1000];
