@@ -76,11 +76,11 @@ static void grow(struct bzs_reply *reply, size_t extra) {
     }
 }
 
-/** Makes room at the end; NULL if the writer has failed. */
-static char *reserve(struct bzs_reply *reply, size_t extra) {
+/** Makes room for `extra` bytes at the end. Returns false if the writer has failed. */
+static bool reserve(struct bzs_reply *reply, size_t extra) {
     if (extra > reply->capacity - reply->size)
         grow(reply, extra);
-    return reply->failed ? NULL : reply->data + reply->size;
+    return !reply->failed;
 }
 
 void bzs_reply_truncate(struct bzs_reply *reply, uint64_t stream_offset) {
@@ -148,9 +148,8 @@ void bzs_reply_give_back(struct bzs_reply *reply, struct bzs_reply_pool *pool) {
 }
 
 void bzs_reply_raw(struct bzs_reply *reply, const void *data, size_t size) {
-    char *to = reserve(reply, size);
-    if (to != NULL && size > 0) {
-        memcpy(to, data, size);
+    if (size > 0 && reserve(reply, size)) {
+        memcpy(reply->data + reply->size, data, size);
         reply->size += size;
     }
 }
@@ -167,9 +166,8 @@ static inline size_t write_head(char *to, char type, int64_t number) {
 }
 
 static void put_number(struct bzs_reply *reply, char type, int64_t number) {
-    char *to = reserve(reply, HEAD_SIZE_MAX);
-    if (to != NULL)
-        reply->size += write_head(to, type, number);
+    if (reserve(reply, HEAD_SIZE_MAX))
+        reply->size += write_head(reply->data + reply->size, type, number);
 }
 
 static void put_literal(struct bzs_reply *reply, const char *text) {
@@ -177,9 +175,9 @@ static void put_literal(struct bzs_reply *reply, const char *text) {
 }
 
 static inline void put_line(struct bzs_reply *reply, char type, const char *text, size_t size) {
-    char *to = reserve(reply, 1 + size + 2);
-    if (to == NULL)
+    if (!reserve(reply, 1 + size + 2))
         return;
+    char *to = reply->data + reply->size;
     to[0] = type;
     memcpy(to + 1, text, size);
     memcpy(to + 1 + size, "\r\n", 2);
@@ -196,9 +194,9 @@ void bzs_reply_error(struct bzs_reply *reply, const char *format, ...) {
     int length = vsnprintf(NULL, 0, format, arguments);
     va_end(arguments);
     size_t size = length > 0 ? (size_t)length : 0;
-    char *text = reserve(reply, 1 + size + 2);
-    if (text == NULL)
+    if (!reserve(reply, 1 + size + 2))
         return;
+    char *text = reply->data + reply->size;
     *text++ = '-';
     va_start(arguments, format);
     vsnprintf(text, size + 1, format, arguments);
@@ -238,9 +236,9 @@ __attribute__((noinline)) static void put_bulk(struct bzs_reply *reply, const vo
         reply->failed = true;
         return;
     }
-    char *to = reserve(reply, HEAD_SIZE_MAX + size + 2);
-    if (to == NULL)
+    if (!reserve(reply, HEAD_SIZE_MAX + size + 2))
         return;
+    char *to = reply->data + reply->size;
     size_t head_size = write_head(to, '$', (int64_t)size);
     if (size > 0)
         memcpy(to + head_size, data, size);
