@@ -8,7 +8,7 @@ enum {
     LATE_FACTOR = 4,
     /*
      * The leader logs a warning, and later transfers leadership, when consecutive late flushes add up to
-     * these durations.
+     * these durations. The first one also applies to the warning of a slow commit.
      */
     REPORT_HEARTBEATS = 2 * BZS_ELECTION_HEARTBEATS,
     TRANSFER_HEARTBEATS = 6 * BZS_ELECTION_HEARTBEATS,
@@ -25,6 +25,15 @@ static bool is_late(struct bzs_member *member) {
     return bzs_member_is_elected(member) && is_long(member) && disk->commit_count > 0 &&
            member->now_ms - disk->began_ms >= LATE_FACTOR * disk->commit_sum_ms / disk->commit_count &&
            member->commit_index > bzs_raft_log_synced_index(member->log);
+}
+
+/** Pings keep a leader in place however slow its own link is, so the operator has to be told. */
+static void report_slow_commit(struct bzs_member *member) {
+    if (bzs_member_may_warn(member))
+        bzs_member_say(member, true,
+                       "a commit has been waiting for %lld ms: check the network and the members' disks. If "
+                       "only this member's link is slow, stop it, so that another member takes over",
+                       (long long)(member->now_ms - member->disk.appended_ms));
 }
 
 /**
@@ -48,6 +57,8 @@ static void time_commits(struct bzs_member *member) {
         disk->timed_index = last;
         disk->appended_ms = member->now_ms;
     }
+    if (disk->timed_index != 0 && !bzs_member_is_within(member, disk->appended_ms, REPORT_HEARTBEATS))
+        report_slow_commit(member);
 }
 
 void bzs_slow_disk_begin_flush(struct bzs_member *member) {
