@@ -163,11 +163,23 @@ static void a_distant_member_fetches_many_chunks_at_once(void) {
 static void a_snapshot_arrives_over_a_very_slow_network(void) {
     spare->bytes_per_ms = SLOW_BYTES_PER_MS / 5;
     const struct bzs_raft_peer *peer = &view_of(begin_fetch())->peers[FOUNDERS];
-    for (int i = 0; i < 40; i++, world_pass(TIMEOUT))
+    for (int i = 0; i < 80; i++, world_pass(TIMEOUT))
         expect(peer->silent_ms < TIMEOUT / MS, "the member does not seem to be down");
-    world_pass(60 * TIMEOUT);
+    world_pass(20 * TIMEOUT);
     expect(view_of(spare)->snapshot_bytes > LARGE_BYTES, "the snapshot has arrived");
     spare->bytes_per_ms = 0;
+}
+
+static void a_snapshot_is_kept_until_its_last_chunk_has_arrived(void) {
+    spare->bytes_per_ms = SLOW_BYTES_PER_MS;
+    struct machine *leader = begin_fetch();
+    const uint64_t index = view_of(leader)->snapshot_index;
+    world_pass(TIMEOUT);
+    const uint64_t position = view_of(leader)->applied;
+    bzs_member_save(leader->process.member);
+    world_pass(30 * TIMEOUT);
+    expect_sent_once(spare, position);
+    expect(view_of(leader)->snapshot_index > index, "the leader saves afterwards");
 }
 
 static void a_fetch_resumes_after_an_outage(void) {
@@ -192,6 +204,7 @@ int main(int argc, char **argv) {
     PLAY(a_learner_that_is_behind_is_not_promoted);
     PLAY(a_distant_member_fetches_many_chunks_at_once);
     PLAY(a_snapshot_arrives_over_a_very_slow_network);
+    PLAY(a_snapshot_is_kept_until_its_last_chunk_has_arrived);
     PLAY(a_fetch_resumes_after_an_outage);
     return 0;
 }

@@ -153,10 +153,12 @@ static void read_entries(struct bzs_member *member, uint64_t first) {
 /* ---- Snapshot chunks ---- */
 
 bool bzs_replicate_request_chunk(struct bzs_member *member, const struct bzs_raft_message *fetch) {
-    if (fetch->index != member->snapshot.metadata.index || fetch->offset >= member->snapshot.size)
+    if (fetch->index != member->snapshot.metadata.index)
         return false;
     struct bzs_peer_state *follower = bzs_member_peer(member, fetch->from);
     follower->progress_ms = member->now_ms;
+    if (fetch->offset >= member->snapshot.size)
+        return true;
     if (follower->fetched_index != fetch->index || follower->fetched_end != fetch->offset)
         follower->fetched_offset = fetch->offset; /* The request does not continue those that are waiting. */
     follower->fetched_index = fetch->index;

@@ -26,15 +26,17 @@ static bool is_needed(const struct bzs_member *member, const struct bzs_raft_mes
            bzs_member_entry(member, install->index).term != install->index_term;
 }
 
-/** Requests chunks until the window is full. */
+/**
+ * Requests chunks until the window is full. The last requests are beyond the end of the snapshot. They tell
+ * the leader that the fetch still makes progress, so that it keeps its snapshot and continues its pings.
+ */
 static void request_chunks(struct bzs_member *member) {
     struct bzs_pending_snapshot *pending = &member->pending;
     const uint64_t chunk_bytes = member->setup.chunk_bytes;
     /* A 0.1.1 leader sends no pings, and its heartbeats would wait behind a full window. */
     const unsigned chunks = (pending->install.flags & BZS_RAFT_UPGRADED) != 0 ? WINDOW_CHUNKS : 1;
     const uint64_t window_end = pending->received_end - pending->received.size + chunks * chunk_bytes;
-    for (; pending->requested_end < window_end && pending->requested_end < pending->install.size;
-         pending->requested_end += chunk_bytes) {
+    for (; pending->requested_end < window_end; pending->requested_end += chunk_bytes) {
         pending->progress_ms = member->now_ms;
         bzs_member_send(member, pending->sender_address,
                         (struct bzs_raft_message){.kind = BZS_RAFT_FETCH_CHUNK,
