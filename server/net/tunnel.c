@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/byte_order.h"
+#include "session/shared/worker.h"
 
 enum { CREDIT_SIZE = 4, CREDIT_MIN = BZS_TUNNEL_WINDOW / 4 };
 
@@ -37,6 +38,7 @@ bool bzs_tunnel_attach(struct bzs_tunnel *tunnel, struct bzs_tunnel_link *link) 
     bzs_link_append(&link->tunnels, &tunnel->place);
     tunnel->link = link;
     tunnel->credit = tunnel->window = BZS_TUNNEL_WINDOW;
+    tunnel->limit = bzs_flow_window_of(BZS_TUNNEL_WINDOW);
     return true;
 }
 
@@ -73,7 +75,9 @@ static bool reserve_room(struct bzs_tunnel_link *link, size_t size) {
 }
 
 size_t bzs_tunnel_send(struct bzs_tunnel *tunnel, struct bzs_slice data) {
-    data.size = data.size < tunnel->credit ? data.size : tunnel->credit;
+    /* A tunnel with much credit sends it in several turns, so that it does not crowd out the others. */
+    const size_t most = tunnel->credit < BZS_TUNNEL_WINDOW ? tunnel->credit : BZS_TUNNEL_WINDOW;
+    data.size = data.size < most ? data.size : most;
     if (data.size == 0 || !reserve_room(tunnel->link, data.size))
         return 0;
     bzs_tunnel_put(tunnel, BZS_TUNNEL_DATA, data);
@@ -85,6 +89,8 @@ bool bzs_tunnel_receive(struct bzs_tunnel *tunnel, struct bzs_slice data, struct
     if (data.size > tunnel->window)
         return false;
     tunnel->window -= data.size;
+    bzs_flow_window_count(&tunnel->limit, data.size, tunnel->link->worker->tick_ms,
+                          tunnel->link->round_trip_ms);
     if (!buffer->failed)
         bzs_reply_raw(buffer, data.data, data.size);
     return true;
@@ -92,9 +98,9 @@ bool bzs_tunnel_receive(struct bzs_tunnel *tunnel, struct bzs_slice data, struct
 
 void bzs_tunnel_give_credit(struct bzs_tunnel *tunnel, size_t unread) {
     uint8_t payload[CREDIT_SIZE];
-    if (tunnel->window + unread + CREDIT_MIN > BZS_TUNNEL_WINDOW)
+    if (tunnel->window + unread + CREDIT_MIN > tunnel->limit.size_bytes)
         return;
-    size_t credit = BZS_TUNNEL_WINDOW - tunnel->window - unread;
+    size_t credit = tunnel->limit.size_bytes - tunnel->window - unread;
     tunnel->window += credit;
     bzs_put_u32(payload, (uint32_t)credit);
     bzs_tunnel_put(tunnel, BZS_TUNNEL_CREDIT, (struct bzs_slice){(char *)payload, sizeof(payload)});
@@ -102,7 +108,7 @@ void bzs_tunnel_give_credit(struct bzs_tunnel *tunnel, size_t unread) {
 
 bool bzs_tunnel_receive_credit(struct bzs_tunnel *tunnel, struct bzs_slice payload) {
     size_t credit = payload.size == CREDIT_SIZE ? bzs_load_u32((const uint8_t *)payload.data) : SIZE_MAX;
-    if (credit > BZS_TUNNEL_WINDOW - tunnel->credit)
+    if (credit > BZS_FLOW_WINDOW_MAX - tunnel->credit)
         return false;
     tunnel->credit += credit;
     return true;

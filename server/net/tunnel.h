@@ -11,6 +11,7 @@
 
 #include <stdatomic.h>
 
+#include "base/flow_window.h"
 #include "net/tunnel_link.h"
 #include "protocol/reply.h"
 
@@ -37,7 +38,9 @@ struct bzs_tunnel {
     struct bzs_reply commands; /**< The commands that the follower has not sent, or the leader not read. */
     size_t credit;             /**< The bytes of data that this end may send. */
     size_t window;             /**< The bytes of data that the other end may send. */
-    _Atomic bool has_hung_up;  /**< The client has closed its side. Any thread may read this field. */
+    /** The limit for `window` plus the received data that is still buffered. It grows on a distant link. */
+    struct bzs_flow_window limit;
+    _Atomic bool has_hung_up; /**< The client has closed its side. Any thread may read this field. */
 
     /* Only the follower uses these fields. */
     bool must_ask_for_pause; /**< ::BZS_TUNNEL_PAUSE is due after the commands. */
@@ -84,7 +87,7 @@ size_t bzs_tunnel_send(struct bzs_tunnel *tunnel, struct bzs_slice data);
 /** Appends received data to `buffer`. Returns false if the other end has exceeded its credit. */
 bool bzs_tunnel_receive(struct bzs_tunnel *tunnel, struct bzs_slice data, struct bzs_reply *buffer);
 
-/** Gives the other end credit once a quarter of the window is free. `unread` is the received data that is
+/** Gives the other end credit once enough of the window is free. `unread` is the received data that is
  * still buffered. */
 void bzs_tunnel_give_credit(struct bzs_tunnel *tunnel, size_t unread);
 /** Handles ::BZS_TUNNEL_CREDIT. Returns false if the payload is invalid. */

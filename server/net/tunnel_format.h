@@ -48,8 +48,9 @@ enum {
 enum bzs_tunnel_record_type {
     /** From the follower: the group's id (8 bytes), the client's remote and local address, and a state. */
     BZS_TUNNEL_OPEN = 1,
-    BZS_TUNNEL_DATA,   /**< From either side: commands or replies. */
-    BZS_TUNNEL_CREDIT, /**< From either side: how many more bytes of data it accepts (4 bytes). */
+    BZS_TUNNEL_DATA, /**< From either side: commands or replies. */
+    /** From either side: how many more bytes of data it accepts (4 bytes). At most 4 MiB may be unused. */
+    BZS_TUNNEL_CREDIT,
     /** From the follower, without payload: the leader shall answer all commands so far and then pause. */
     BZS_TUNNEL_PAUSE,
     BZS_TUNNEL_PAUSED, /**< From the leader: a state. No data follows until the tunnel is resumed. */

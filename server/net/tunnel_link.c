@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <linux/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -24,6 +25,16 @@ enum {
 
 _Static_assert(BZS_TUNNEL_HEAD_SIZE + BZS_TUNNEL_STATE_MAX <= BZS_FRAME_CONTENT_MAX, "a state fits a frame");
 
+/** Opens a link after its handshake, from which the kernel knows the round-trip time. */
+static void open_link(struct bzs_tunnel_link *link) {
+    struct tcp_info info = {0};
+    socklen_t size = sizeof(info);
+    (void)getsockopt(link->connection.stream.fd, IPPROTO_TCP, TCP_INFO, &info, &size);
+    link->round_trip_ms = info.tcpi_min_rtt != UINT32_MAX ? info.tcpi_min_rtt / 1000 : 0;
+    link->stage = BZS_TUNNEL_LINK_OPEN;
+    link->due_ms = INT64_MAX;
+}
+
 /* ---- Receiving ---- */
 
 static bool receive_records(struct bzs_tunnel_link *link, struct bzs_slice rest) {
@@ -45,8 +56,7 @@ static void receive_frame(void *user, const char *from, uint8_t kind, struct bzs
     if (link->failure != NULL)
         return;
     if (link->stage != BZS_TUNNEL_LINK_OPEN) {
-        link->stage = BZS_TUNNEL_LINK_OPEN;
-        link->due_ms = INT64_MAX;
+        open_link(link);
         while (!bzs_link_is_alone(&link->tunnels))
             bzs_link_append(&link->ready, link->tunnels.next);
     }
@@ -218,7 +228,7 @@ void bzs_tunnel_link_adopt(struct bzs_tunnel_link *link, struct bzs_peer_connect
     link->connection = *connection;
     link->connection.context = &link->context;
     link->connection.stream.interest = 0;
-    link->stage = BZS_TUNNEL_LINK_OPEN;
+    open_link(link);
     *connection = (struct bzs_peer_connection){.stream = {.transport = &bzs_transport_plain, .fd = -1}};
 }
 

@@ -45,11 +45,12 @@ struct bzs_tunnel_link {
     uint32_t events; /**< The epoll events that have not been handled yet. */
     enum bzs_tunnel_link_stage stage;
     bool is_outgoing;
-    bool is_too_old;     /**< The leader's version has no tunnels. */
-    const char *failure; /**< Why the link must be destroyed, or NULL. */
-    int64_t due_ms;      /**< When the current stage times out, or INT64_MAX. */
-    int64_t retire_ms;   /**< When a link to a former leader is given up, or INT64_MAX. */
-    uint64_t commands;   /**< The forwarded commands that the server has not counted yet. */
+    bool is_too_old;       /**< The leader's version has no tunnels. */
+    const char *failure;   /**< Why the link must be destroyed, or NULL. */
+    int64_t due_ms;        /**< When the current stage times out, or INT64_MAX. */
+    int64_t retire_ms;     /**< When a link to a former leader is given up, or INT64_MAX. */
+    int64_t round_trip_ms; /**< The shortest round-trip time during the handshake, rounded down. */
+    uint64_t commands;     /**< The forwarded commands that the server has not counted yet. */
 
     struct bzs_link tunnels; /**< All tunnels that are not in `ready`. */
     struct bzs_link ready;   /**< The tunnels whose connections have work to do. */

@@ -648,7 +648,7 @@ def invalid_links(options):
             [valid + record(99)],
             [valid + record(PAUSED)],
             [valid + record(RESUME, valid[-21:])],
-            [valid + record(CREDIT, struct.pack("<I", 1))],
+            [valid + record(CREDIT, struct.pack("<I", (4 << 20) - (256 << 10) + 1))],
             [valid + record(PAUSE) + record(DATA, b"PING\r\n")],
             [bytes(40000)],
         ):
