@@ -13,7 +13,7 @@ enum { BATCH_ITERATIONS_MAX = 8 }; /* The most iterations in which writes are co
 
 /** Returns true if the loop has no held replies, and no sessions that may wait for the WAL. */
 static bool awaits_nothing(const struct bzs_loop *loop) {
-    return bzs_link_is_alone(&loop->held) && bzs_link_is_alone(&loop->worker.waiting);
+    return bzs_link_is_alone(&loop->held) && !bzs_suspended_has_polled(loop);
 }
 
 /**

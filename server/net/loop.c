@@ -29,6 +29,8 @@ bool bzs_loop_init(struct bzs_loop *loop, struct bzs_server *server, struct bzs_
     bzs_link_init(&loop->held);
     bzs_link_init(&loop->mailed);
     bzs_deadlines_init(&loop->blocked);
+    for (size_t i = 0; i < BZS_REPLICA_QUEUES; i++)
+        bzs_link_init(&loop->replica_waits[i]);
     bzs_link_init(&loop->forwarding.links);
     loop->iteration_ms = loop->worker.tick_ms;
     loop->read_buffer = malloc(BZS_READ_SIZE + BZS_TRANSFERS_MAX * BZS_SHORT_READ_SIZE);

@@ -65,6 +65,8 @@ struct bzs_balance {
     _Atomic int64_t busy_since_ms; /**< When the running iteration began, or 0. Other threads read this. */
 };
 
+enum { BZS_REPLICA_QUEUES = 4 };
+
 /** One loop. */
 struct bzs_loop {
     struct bzs_worker worker; /**< The part of the thread's state that commands use. */
@@ -108,6 +110,8 @@ struct bzs_loop {
     uint64_t failures_seen;       /**< The number of sync failures that the loop has handled. */
     int64_t close_writers_ms;     /**< When the clients that wrote to this former leader are closed, or 0. */
     struct bzs_deadlines blocked; /**< The sessions that are blocked on keys; see net/suspended.h. */
+    /** The sessions that wait for replicas, in one queue for each kind of wait; see net/suspended.h. */
+    struct bzs_link replica_waits[BZS_REPLICA_QUEUES];
     struct bzs_forwarding_state forwarding;
     struct bzs_balance balance;
 };

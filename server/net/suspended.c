@@ -18,6 +18,40 @@ static void schedule(struct bzs_loop *loop, struct bzs_session *session) {
         bzs_link_append(must_resume ? &loop->runnable : &loop->active, &connection->active);
 }
 
+static const struct bzs_suspension *suspension_at(struct bzs_link *link) {
+    return BZS_LINK_OWNER(link, struct bzs_suspension, link);
+}
+
+static bool is_same_kind(const struct bzs_suspension *one, const struct bzs_suspension *other) {
+    return one->reason == other->reason && one->replicas == other->replicas &&
+           one->needs_sync == other->needs_sync;
+}
+
+/** Returns the link before which a wait for replicas belongs. It is the worker's list if no queue is left. */
+static struct bzs_link *find_place(struct bzs_loop *loop, const struct bzs_suspension *wait) {
+    struct bzs_link *place = &loop->worker.waiting;
+    for (struct bzs_link *queue = loop->replica_waits; queue < loop->replica_waits + BZS_REPLICA_QUEUES;
+         queue++) {
+        if (bzs_link_is_alone(queue)) {
+            place = queue;
+        } else if (is_same_kind(suspension_at(queue->next), wait)) {
+            if (wait->value < suspension_at(queue->next)->value)
+                return queue->next;
+            for (place = queue; suspension_at(place->previous)->value > wait->value;)
+                place = place->previous;
+            break;
+        }
+    }
+    return place;
+}
+
+bool bzs_suspended_has_polled(const struct bzs_loop *loop) {
+    for (size_t i = 0; i < BZS_REPLICA_QUEUES; i++)
+        if (!bzs_link_is_alone(&loop->replica_waits[i]))
+            return true;
+    return !bzs_link_is_alone(&loop->worker.waiting);
+}
+
 void bzs_suspended_add(struct bzs_loop *loop, struct bzs_session *session) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_suspension *suspension = &session->suspension;
@@ -25,7 +59,8 @@ void bzs_suspended_add(struct bzs_loop *loop, struct bzs_session *session) {
         bzs_deadlines_add(&loop->blocked, &suspension->link, suspension->until_ms, worker->tick_ms);
         return;
     }
-    bzs_link_append(&worker->waiting, &suspension->link);
+    bzs_link_append(suspension->replicas > 0 ? find_place(loop, suspension) : &worker->waiting,
+                    &suspension->link);
     if (suspension->until_ms < worker->wait_until_ms)
         worker->wait_until_ms = suspension->until_ms;
 }
@@ -63,23 +98,36 @@ void bzs_suspended_note_unblocked(struct bzs_loop *loop, struct bzs_session *ses
         loop->worker.wait_until_ms = 0;
 }
 
-void bzs_suspended_poll(struct bzs_loop *loop, uint64_t durable, bool failed) {
+/** Polls the sessions of a list. Unless `polls_all` is true, it stops at the first that keeps waiting. */
+static void poll_list(struct bzs_loop *loop, struct bzs_link *list, const struct bzs_wait_state *state,
+                      bool polls_all) {
     struct bzs_worker *worker = &loop->worker;
-    const struct bzs_wait_state state = {worker, durable, failed, .stopping = loop->stop_by_ms != 0};
     struct bzs_link *next;
-    worker->wait_until_ms = INT64_MAX;
-    for (struct bzs_link *link = worker->waiting.next; link != &worker->waiting; link = next) {
+    for (struct bzs_link *link = list->next; link != list; link = next) {
         next = link->next;
         struct bzs_session *session = BZS_LINK_OWNER(link, struct bzs_session, suspension.link);
         if (session->background != NULL && bzs_background_append_parts(session->background, session->reply)) {
             session->close_now |= session->reply->failed;
             schedule(loop, session);
         }
-        if (bzs_session_poll(session, &state))
+        if (bzs_session_poll(session, state))
             schedule(loop, session);
+        else if (!polls_all)
+            return;
         else if (session->suspension.until_ms < worker->wait_until_ms)
             worker->wait_until_ms = session->suspension.until_ms;
     }
+}
+
+void bzs_suspended_poll(struct bzs_loop *loop, uint64_t durable, bool failed) {
+    struct bzs_worker *worker = &loop->worker;
+    const struct bzs_wait_state state = {worker, durable, failed, .stopping = loop->stop_by_ms != 0};
+    const bool polls_all = worker->tick_ms >= worker->wait_until_ms || state.stopping;
+    if (polls_all)
+        worker->wait_until_ms = INT64_MAX;
+    poll_list(loop, &worker->waiting, &state, true);
+    for (size_t i = 0; i < BZS_REPLICA_QUEUES; i++)
+        poll_list(loop, &loop->replica_waits[i], &state, polls_all);
 }
 
 void bzs_suspended_collect(struct bzs_loop *loop) {

@@ -7,6 +7,9 @@
  * are blocked on keys can be many, and a writer of the key wakes them. They are kept apart, by their
  * deadlines.
  *
+ * Sessions in WAIT or WAITAOF can be many too, for example while a member is down. Those with the same
+ * arguments share a queue that is sorted by log position, so a poll can stop at the first that has to wait.
+ *
  * Threads: these functions are for the loop's own thread.
  */
 #ifndef BLITZDB_SERVER_SUSPENDED_H
@@ -14,8 +17,11 @@
 
 #include "net/loop.h"
 
-/** Adds a waiting session to `loop->blocked` if it is blocked on keys, or else to the worker's list. */
+/** Adds a waiting session to `loop->blocked`, to one of `loop->replica_waits`, or to the worker's list. */
 void bzs_suspended_add(struct bzs_loop *loop, struct bzs_session *session);
+
+/** Returns true if any session waits for bzs_suspended_poll(). */
+bool bzs_suspended_has_polled(const struct bzs_loop *loop);
 
 /** Polls the sessions that are blocked on keys and whose deadlines are at most `until_ms`. */
 void bzs_suspended_poll_blocked(struct bzs_loop *loop, int64_t until_ms);

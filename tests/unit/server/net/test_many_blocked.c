@@ -177,6 +177,55 @@ Test(many_blocked, polls_only_the_client_that_is_due) {
     cr_assert_eq(polls, 1);
 }
 
+/* A sync polls only the first client of those that wait for the same number of replicas. */
+Test(many_blocked, polls_one_client_for_each_kind_of_wait) {
+    struct bzs_connection *waiters[CLIENT_COUNT];
+    for (int i = 0; i < CLIENT_COUNT; i++) {
+        waiters[i] = connect_client();
+        block(waiters[i], i % 2 == 0 ? "WAIT 1 0\r\n" : "WAIT 2 0\r\n");
+    }
+    block(writer, "WAIT 1 1000\r\n");
+
+    bzs_suspended_poll(loop, 1, false);
+    cr_assert_eq(polls, 2);
+
+    loop->worker.tick_ms = writer->session.suspension.until_ms;
+    bzs_durability_update(loop, true);
+    cr_assert_not(bzs_session_is_waiting(&writer->session));
+    for (int i = 0; i < CLIENT_COUNT; i++)
+        bzs_connection_destroy(waiters[i]);
+}
+
+static bool is_replicated(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+    return state->durable >= wait->value + wait->replicas;
+}
+
+/* No wait is overlooked, whatever the order of the positions, and even if there are more kinds than queues.
+ */
+Test(many_blocked, wakes_each_wait_at_its_position) {
+    static const struct bzs_suspend_reason reason = {.resumption = BZS_RESUME_DISPATCH,
+                                                     .is_over = is_replicated};
+    struct bzs_connection *waiters[CLIENT_COUNT];
+    for (unsigned i = 0; i < CLIENT_COUNT; i++) {
+        waiters[i] = connect_client();
+        struct bzs_suspension *wait = &waiters[i]->session.suspension;
+        *wait = (struct bzs_suspension){&reason, INT64_MAX, (7 * i + 20) % 31,
+                                        (uint8_t)(1 + i % (BZS_REPLICA_QUEUES + 2)), .is_waiting = true};
+        bzs_link_init(&wait->link);
+        bzs_durability_note_wait(loop, &waiters[i]->session);
+    }
+
+    for (uint64_t position = 0; position < 40; position++) {
+        bzs_suspended_poll(loop, position, false);
+        for (int i = 0; i < CLIENT_COUNT; i++) {
+            const struct bzs_suspension *wait = &waiters[i]->session.suspension;
+            cr_assert_eq(wait->is_waiting, position < wait->value + wait->replicas);
+        }
+    }
+    for (int i = 0; i < CLIENT_COUNT; i++)
+        bzs_connection_destroy(waiters[i]);
+}
+
 /* The periodic check examines no consumer while the stream exists, and wakes them all once it is gone. */
 Test(many_blocked, checks_each_stream_once_in_a_period) {
     bzs_wake_if_streams_are_gone(server, 1);
