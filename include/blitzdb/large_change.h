@@ -22,10 +22,10 @@ extern "C" {
 /** What a call that makes a large change is about to do. */
 enum blitzdb_large_change_event {
     /**
-     * A leader in consensus mode is about to log a piece of the change. If the callback returns nonzero, the
-     * call first waits until its earlier pieces are committed, so that other writes can be replicated between
-     * the pieces. Another thread must then propose and commit the log. The whole change takes effect
-     * atomically after its last piece.
+     * A leader in consensus mode is about to log a piece of the change. If the callback returns N > 0, the
+     * call first waits until at most N bytes of its earlier pieces are uncommitted, so that other writes can
+     * be replicated between the pieces. Another thread must then propose and commit the log. The whole change
+     * takes effect atomically after its last piece.
      */
     BLITZDB_LARGE_CHANGE_PIECE = 1,
     /**

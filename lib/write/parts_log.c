@@ -4,33 +4,34 @@
 
 enum {
     UNSYNCED_MAX = 1024 * 1024,
-    PIECE_BYTES = 256 * 1024,  /* At most two chunks of this size are uncommitted. */
+    PIECE_BYTES = 256 * 1024,  /* Paced parts wait for a commit after this many bytes. */
     BYTES_IN_PART = 64 * 1024, /* the size of one element of encoded records */
     UNLOCKED_COMPUTATIONS_MAX = 3,
 };
 
-bool bzd_large_change_ask(struct bzd_core *core, uint32_t event) {
+uint32_t bzd_large_change_ask(struct bzd_core *core, uint32_t event) {
     bzd_rwlock_read_acquire(&core->store.shards->lock);
     const blitzdb_large_change_fn fn = core->large_changes.fn;
     void *user = core->large_changes.user;
     bzd_rwlock_read_release(&core->store.shards->lock);
-    return fn != NULL && fn(user, event) != 0;
+    return fn != NULL ? (uint32_t)fn(user, event) : 0;
 }
 
 bool bzd_large_change_retries(struct bzd_core *core, unsigned attempts) {
     return attempts < UNLOCKED_COMPUTATIONS_MAX && bzd_large_change_ask(core, BLITZDB_LARGE_CHANGE_CONFLICT);
 }
 
-static bool is_paced(struct bzd_core *core) {
-    return core->uses_consensus && !core->is_replica &&
-           bzd_large_change_ask(core, BLITZDB_LARGE_CHANGE_PIECE);
+/** Returns how many bytes of the log may stay uncommitted after a piece, or 0 if parts are not paced. */
+static uint32_t pacing_window(struct bzd_core *core) {
+    return core->uses_consensus && !core->is_replica ? bzd_large_change_ask(core, BLITZDB_LARGE_CHANGE_PIECE)
+                                                     : 0;
 }
 
 bool bzd_parts_log_may_join(struct bzd_core *core) {
     bzd_rwlock_read_acquire(&core->store.shards->lock);
     const bool has_format = !core->logs_whole_values;
     bzd_rwlock_read_release(&core->store.shards->lock);
-    return has_format && is_paced(core);
+    return has_format && pacing_window(core) != 0;
 }
 
 /* -- Appending one record ---------------------------------------------------------------------------- */
@@ -40,8 +41,7 @@ struct attempt {
     struct bzd_core *core;
     struct bzd_parts_log *parts;
     bool is_locked;
-    uint64_t position;  /**< the log position after the last record */
-    uint64_t piece_end; /**< the log position after the previous chunk, or 0 */
+    uint64_t position; /**< the log position after the last record */
     size_t bytes_in_piece;
 };
 
@@ -57,18 +57,18 @@ static blitzdb_status append(struct attempt *attempt, const struct bzd_record *r
 }
 
 /**
- * Counts a record towards the current chunk, which is a run of parts of about PIECE_BYTES. If the parts are
- * paced and that chunk is full, this waits until the previous chunk is committed.
+ * Counts a record towards the current piece, which is a run of parts of about PIECE_BYTES. When that piece
+ * is full, this waits until the uncommitted log fits into the window.
  */
 static blitzdb_status pace(struct attempt *attempt, size_t size) {
     attempt->bytes_in_piece += size;
     if (attempt->bytes_in_piece < PIECE_BYTES)
         return BLITZDB_OK;
-    const uint64_t awaited = attempt->piece_end;
-    attempt->piece_end = attempt->position;
     attempt->bytes_in_piece = 0;
-    return is_paced(attempt->core) && awaited != 0 ? bzd_consensus_log_await(&attempt->core->log, awaited)
-                                                   : BLITZDB_OK;
+    const uint64_t window = pacing_window(attempt->core);
+    if (window == 0 || window >= (attempt->position & BZD_LOG_POSITION_MAX))
+        return BLITZDB_OK;
+    return bzd_consensus_log_await(&attempt->core->log, attempt->position - window);
 }
 
 /**
@@ -147,11 +147,11 @@ static blitzdb_status log_all(struct attempt attempt, const struct bzd_parts_sou
 
 /** Prepares an attempt without locks. Returns false if writes are not logged. */
 static bool begin(struct bzd_parts_log *parts, struct bzd_core *core) {
-    const bool paces = is_paced(core);
+    const uint32_t window = pacing_window(core);
     bzd_rwlock_read_acquire(&core->store.shards->lock);
     const bool is_logging = core->logging;
     parts->windows = core->checkpoint.windows;
-    if (paces && !parts->delays_snapshots && !core->large_changes.has_delayed_snapshot) {
+    if (window != 0 && !parts->delays_snapshots && !core->large_changes.has_delayed_snapshot) {
         parts->delays_snapshots = true;
         core->large_changes.delaying++;
     }

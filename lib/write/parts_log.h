@@ -34,10 +34,10 @@ struct bzd_parts_log {
 };
 
 /**
- * Passes a ::blitzdb_large_change_event to the application's callback. Returns true if there is a callback
- * and its result is not 0. The caller holds no lock.
+ * Passes a ::blitzdb_large_change_event to the application's callback. Returns its result, or 0 if there is
+ * no callback. The caller holds no lock.
  */
-bool bzd_large_change_ask(struct bzd_core *core, uint32_t event);
+uint32_t bzd_large_change_ask(struct bzd_core *core, uint32_t event);
 /**
  * Returns true if a result whose inputs changed during each of `attempts` computations should be computed
  * once more without locks.

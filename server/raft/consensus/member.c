@@ -26,6 +26,7 @@
 #include "raft/consensus/upgrade.h"
 
 enum { SEGMENTS = 16, SEGMENT_BYTES_MIN = 1024, SEGMENT_BYTES_MAX = 16 << 20 };
+enum { WINDOW_BYTES_MIN = 512 << 10 }; /* The library can log one piece while another is being committed. */
 
 /* ---- Opening ---- */
 
@@ -121,7 +122,7 @@ struct bzs_member *bzs_member_open(const struct bzs_member_setup *setup, blitzdb
         refuse(error, BLITZDB_NO_MEMORY, setup->dir);
         return NULL;
     }
-    *member = (struct bzs_member){.setup = *setup};
+    *member = (struct bzs_member){.setup = *setup, .window = bzs_flow_window_of(WINDOW_BYTES_MIN)};
     if (setup->chunk_bytes == 0)
         member->setup.chunk_bytes = BZS_ENTRY_SIZE_MAX;
     member->log = bzs_raft_log_open_with_history(

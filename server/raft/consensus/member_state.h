@@ -13,6 +13,7 @@
 #ifndef BLITZDB_SERVER_MEMBER_STATE_H
 #define BLITZDB_SERVER_MEMBER_STATE_H
 
+#include "base/flow_window.h"
 #include "raft/consensus/host.h"
 #include "raft/consensus/libraft_fields.h"
 #include "raft/consensus/raft_message.h"
@@ -253,8 +254,10 @@ struct bzs_member {
     /** A learner has caught up if it has this entry. It is set to the commit index once per election timeout.
      */
     uint64_t catch_up_index;
-    int64_t pipeline_ms; /**< The time between pipelined proposals, or 0 if they are not pipelined. */
-    int64_t proposed_ms; /**< When the member last proposed an entry. */
+    int64_t pipeline_ms;   /**< The time between pipelined proposals, or 0 if they are not pipelined. */
+    int64_t round_trip_ms; /**< The round-trip time to a quorum if proposals are pipelined, or else 0. */
+    struct bzs_flow_window window; /**< The limit for the uncommitted bytes of large changes. */
+    int64_t proposed_ms;           /**< When the member last proposed an entry. */
     /** The index in the configuration of the follower that ::BZS_WORK_READ served last. */
     unsigned read_turn;
     char proposal[]; /**< Room for a proposal of ::BZS_ENTRY_SIZE_MAX bytes. */

@@ -28,6 +28,7 @@ void bzs_propose_choose_interval(struct bzs_member *member) {
     const int64_t share_ms = 1 + round_trip_ms / PROPOSALS_PER_ROUND_TRIP;
     const int64_t interval_ms = share_ms > member->view.sync_ms ? share_ms : member->view.sync_ms;
     member->pipeline_ms = interval_ms < round_trip_ms ? interval_ms : 0;
+    member->round_trip_ms = interval_ms < round_trip_ms ? round_trip_ms : 0;
 }
 
 int64_t bzs_propose_due_ms(const struct bzs_member *member) {

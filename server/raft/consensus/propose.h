@@ -5,13 +5,17 @@
  * On a local network, only one frame (one batch of database changes) is uncommitted at a time. The writes
  * that arrive meanwhile are batched into the next frame and share its syncs. With distant followers they
  * would wait for two round trips, so the leader then pipelines several frames (thesis, section 10.2.2).
+ *
+ * A large change is logged in pieces, and other writes wait behind those that are uncommitted. So their size
+ * is limited by a window, which grows only as far as is needed to fill a distant link.
  */
 #ifndef BLITZDB_SERVER_PROPOSE_H
 #define BLITZDB_SERVER_PROPOSE_H
 
 #include "raft/consensus/member_state.h"
 
-/** Sets `pipeline_ms`. Proposals are pipelined only if a round trip to a quorum takes longer than a sync. */
+/** Sets `pipeline_ms` and `round_trip_ms`. Proposals are pipelined only if a round trip to a quorum takes
+ * longer than a sync. */
 void bzs_propose_choose_interval(struct bzs_member *member);
 /** Returns when the pause after a pipelined proposal ends, or INT64_MAX if there is no pause. */
 int64_t bzs_propose_due_ms(const struct bzs_member *member);

@@ -178,6 +178,8 @@ void bzs_status_update(struct bzs_member *member) {
     if (until_ms > before_ms && before_ms < member->now_ms + member->setup.election_ms / 2)
         changes |= OTHER;
     if (bzs_member_leads(member) && raft_status->committed != view->applied) {
+        bzs_flow_window_count(&member->window, view->applied - raft_status->committed, member->now_ms,
+                              member->round_trip_ms);
         raft_status->committed = view->applied;
         changes |= PROGRESS;
     }
@@ -186,6 +188,7 @@ void bzs_status_update(struct bzs_member *member) {
     raft_status->follower_db =
         raft_status->role == BZS_ROLE_FOLLOWER && view->applied != 0 ? member->setup.db : NULL;
     raft_status->fresh_until_ms = until_ms;
+    raft_status->window_bytes = member->window.size_bytes;
     raft_status->is_taking_over = bzs_member_is_elected(member) && !bzs_member_leads(member);
     raft_status->counts_replicas &= changes == 0;
     assert(!bzs_member_leads(member) || raft_status->leader_epoch == raft_status->role_epoch);

@@ -35,5 +35,5 @@ int bzs_large_change_answer(void *user, uint32_t event) {
     if (event == BLITZDB_LARGE_CHANGE_CONFLICT)
         return claim_keys(running);
     bzs_group_propose(running->server->group, 0);
-    return true;
+    return (int)running->server->raft_status->window_bytes;
 }
