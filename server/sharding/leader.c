@@ -96,9 +96,10 @@ bool bzs_leader_delete(struct bzs_leader *leader, struct bzs_slice key) {
     return bzs_leader_write(leader, &key, delete_key, &key);
 }
 
-bool bzs_leader_await_commit(struct bzs_leader *leader) {
+bool bzs_leader_await_commit(struct bzs_leader *leader, uint64_t slack_bytes) {
     struct bzs_cluster *cluster = leader->cluster;
-    uint64_t position = blitzdb_log_position(cluster->host.db);
+    const uint64_t end = blitzdb_log_position(cluster->host.db);
+    const uint64_t position = end > slack_bytes ? end - slack_bytes : 0;
     cluster->awaits_commit = true;
     bzs_group_propose(cluster->group, 0);
     while (bzs_leader_is_current(leader) &&
@@ -166,7 +167,7 @@ bool bzs_leader_commit_map(struct bzs_leader *leader) {
     (void)bzs_leader_next_serial(leader);
     struct bzs_rdb_payload bytes =
         bzs_cluster_message_encode(&(struct bzs_cluster_message){.kind = BZS_MESSAGE_GOSSIP}, &leader->map);
-    bool is_saved = bzs_leader_write(leader, NULL, store_map, &bytes) && bzs_leader_await_commit(leader) &&
+    bool is_saved = bzs_leader_write(leader, NULL, store_map, &bytes) && bzs_leader_await_commit(leader, 0) &&
                     install_committed_map(leader, (struct bzs_slice){bytes.data, bytes.size});
     free(bytes.data);
     if (!is_saved)

@@ -70,8 +70,8 @@ bool bzs_leader_write(struct bzs_leader *leader, const struct bzs_slice *key,
                       blitzdb_status (*change)(blitzdb *db, void *user), void *user);
 /** Deletes a key if it exists. */
 bool bzs_leader_delete(struct bzs_leader *leader, struct bzs_slice key);
-/** Waits until everything written so far is committed. */
-bool bzs_leader_await_commit(struct bzs_leader *leader);
+/** Waits until everything written so far is committed, except for the last `slack_bytes` of the log. */
+bool bzs_leader_await_commit(struct bzs_leader *leader, uint64_t slack_bytes);
 
 /**
  * Raises the map's serial and returns it. Serials follow the wall clock, so that a shard that is recovered

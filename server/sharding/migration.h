@@ -8,8 +8,8 @@
  *
  *     source                                                target
  *     1. commits MIGRATING, new attempt    -- BEGIN --->    commits IMPORTING
- *     2. copies all keys, tracks writes    -- STORE --->    commits the keys
- *     3. copies the dirty keys, in rounds  -- STORE --->    commits the keys
+ *     2. copies all keys, tracks writes    -- STORE --->    stores the keys
+ *     3. copies the dirty keys, in rounds  -- STORE --->    stores the keys
  *     4. pauses clients, copies the rest   -- PREPARE ->    commits PREPARED
  *     5. commits the new owner             -- FINISH -->    merges the slot map, serves the slots
  *     6. deletes the orphaned keys
@@ -26,9 +26,9 @@
  * 6. The source deletes the keys of the slots in the background (bzs_leader_delete_orphans()).
  *
  * A large key is sent in pieces (large_keys.h), if the target's response to BEGIN says that it accepts them.
- * Each piece is an ordinary small write on the target, which commits each batch before it starts the next. In
- * steps 3 and 4 only the changes of such a key are sent. If they take more than one piece in step 4, the
- * source lifts the pause for all slots except the slot of that key, and returns to step 3.
+ * Each piece is an ordinary small write on the target, which keeps only a few batches uncommitted. In steps 3
+ * and 4 only the changes of such a key are sent. If they take more than one piece in step 4, the source lifts
+ * the pause for all slots except the slot of that key, and returns to step 3.
  *
  * The source pipelines its requests (request_window.h), if the target's response to BEGIN allows that.
  *
@@ -48,6 +48,9 @@
 #define BLITZDB_SERVER_MIGRATION_H
 
 #include "sharding/leader.h"
+
+/** A batch of keys is full when it has this size. */
+enum { BZS_BATCH_BYTES = 256 << 10 };
 
 /**
  * On the source: completes or abandons the migration that the slot map records. Returns false if the map

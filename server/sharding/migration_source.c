@@ -22,7 +22,6 @@ enum {
     CUTOVERS_MAX = 4,
     LATER_ROUNDS_MAX = 4, /* The most rounds of sending dirty keys before each further try. */
     FINAL_KEYS_MAX = 128,
-    BATCH_BYTES = 256 << 10,
     BATCH_BYTES_MAX = 1023 << 20, /* This leaves room for the slot map in the message. */
 };
 
@@ -65,7 +64,7 @@ static bool send_batch(struct source *source) {
     return bzs_gossip_send_batch(source->leader, target_address(source), batch);
 }
 
-/** Waits until the target has committed all keys so far, so that paused clients never wait for a backlog. */
+/** Waits until the target has stored all keys so far, so that paused clients never wait for a backlog. */
 static bool finish_round(struct source *source) {
     return send_batch(source) && bzs_gossip_await_responses(source->leader, target_address(source));
 }
@@ -73,7 +72,7 @@ static bool finish_round(struct source *source) {
 static bool send_batch_if_full(struct source *source) {
     if (source->batch.data == NULL)
         return bzs_leader_check(source->leader, BLITZDB_NO_MEMORY);
-    return source->batch.size < BATCH_BYTES || send_batch(source);
+    return source->batch.size < BZS_BATCH_BYTES || send_batch(source);
 }
 
 static bool send_record(struct source *source, const struct bzs_migrated_key *record) {
@@ -266,7 +265,7 @@ static bool send_functions(struct source *source) {
     size_t size = 0;
     blitzdb_status status = blitzdb_attachment_get(db, BZS_LIBRARIES_ATTACHMENT, &libraries, &size);
     bool is_sent = (status == BLITZDB_NOT_FOUND || bzs_leader_check(source->leader, status)) &&
-                   bzs_leader_await_commit(source->leader) &&
+                   bzs_leader_await_commit(source->leader, 0) &&
                    send_request(source, BZS_REQUEST_BEGIN, libraries, size);
     blitzdb_free(db, libraries);
     source->capabilities = source->leader->peer_capabilities;

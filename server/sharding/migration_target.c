@@ -181,12 +181,18 @@ static bool begin(struct bzs_leader *leader, unsigned sender, const struct bzs_c
     return bzs_leader_commit_map(leader);
 }
 
+/**
+ * Stores a batch. More batches follow a full one, so it may stay uncommitted like the pieces of a large
+ * change. That is safe, because PREPARE commits all of them, and a new leader ends the import.
+ */
 static bool store(struct bzs_leader *leader, struct bzs_slice records) {
     assert(leader->map.migration.stage == BZS_MIGRATION_IMPORTING); /* Prepared keys never change. */
     for (struct bzs_rdb_cursor body = bzs_rdb_cursor_of(records); body.at != body.end;)
         if (!store_next(leader, &body))
             return false;
-    return check_no_key_lost(leader) && bzs_leader_await_commit(leader);
+    const uint64_t window_bytes = leader->cluster->host.raft_status->window_bytes;
+    return check_no_key_lost(leader) &&
+           bzs_leader_await_commit(leader, records.size >= BZS_BATCH_BYTES ? window_bytes : 0);
 }
 
 static bool prepare(struct bzs_leader *leader) {

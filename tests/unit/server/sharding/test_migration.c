@@ -3,6 +3,8 @@
  * @brief Tests slot maps, cluster messages, and a migration between two shards in one thread, with a fault
  * injected at every step.
  */
+#include <blitzdb/format.h>
+
 #include "two_shards.h"
 
 static void run_migration(void (*what)(void), int step) {
@@ -138,6 +140,23 @@ Test(migration, survives_any_fault_with_several_batches_in_flight) {
     for (size_t i = 0; i < sizeof(faults) / sizeof(*faults); i++)
         sweep(faults[i]);
     cr_assert_gt(network.most_in_flight, 1);
+}
+
+/* The target's log is committed only when the target waits for that. 8 MB are 31 batches. */
+Test(migration, commits_several_batches_in_one_round_trip_of_the_target) {
+    target_options = &(blitzdb_options){sizeof(blitzdb_options), .flags = BLITZDB_OPEN_CONSENSUS};
+    last_byte_of_b = 8000000;
+    set_up();
+    cr_assert_eq(blitzdb_format_limit(target.db, BLITZDB_FORMAT_PARTIAL_WRITES), BLITZDB_OK);
+    target.raft_status.committed = blitzdb_log_position(target.db);
+    target.raft_status.window_bytes = 4 * BZS_BATCH_BYTES;
+
+    run_migration(NULL, 0);
+
+    cr_assert_eq(check_outcome(), &target);
+    cr_assert_lt(awaited_commits, 16);
+    cr_assert_lt(most_uncommitted_bytes, 6 * BZS_BATCH_BYTES);
+    tear_down();
 }
 
 static uint64_t interrupted_attempt;

@@ -45,6 +45,7 @@ static int steps_left;
 static bool drops_message, has_c, has_clients = true;
 static uint8_t value_of_b;
 static int64_t skipped_ms;
+static uint64_t awaited_commits, most_uncommitted_bytes; /* These count only if a test makes commits lag. */
 /** If this is not 0, "b" is a large string whose last byte counts the writes, as its first byte does. */
 static size_t last_byte_of_b;
 
@@ -137,6 +138,13 @@ static void deliver_arrivals(void) {
 void __wrap_bzs_cluster_sleep(struct bzs_cluster *cluster, int64_t time_ms);
 void __wrap_bzs_cluster_sleep(struct bzs_cluster *cluster, int64_t time_ms) {
     allocations_left = allocations_left != 0 ? allocations_left : -1;
+    if (cluster == target.cluster && cluster->awaits_commit) {
+        const uint64_t bytes = blitzdb_log_position(target.db) - target.raft_status.committed;
+        most_uncommitted_bytes = bytes > most_uncommitted_bytes ? bytes : most_uncommitted_bytes;
+        target.raft_status.committed += bytes;
+        awaited_commits++;
+        return;
+    }
     skipped_ms += time_ms;
     if (cluster == source.cluster)
         deliver_arrivals();
