@@ -20,7 +20,7 @@ class Flow:
 class Proxy:
     """Passes connections on from one address to another. An address is a host with a port, or the path of a socket."""
 
-    silence_s = None
+    silence_s: float | None = None
 
     def __init__(self, address, target):
         self.family = socket.AF_UNIX if isinstance(address, str) else socket.AF_INET
