@@ -2,11 +2,17 @@
 
 #include <assert.h>
 #include <errno.h>
-#include <linux/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <unistd.h>
+
+/* The struct tcp_info of glibc lacks the newer fields, while musl comes without the kernel's headers. */
+#ifdef __GLIBC__
+#include <linux/tcp.h>
+#else
+#include <netinet/tcp.h>
+#endif
 
 #include "base/byte_order.h"
 #include "session/shared/shared.h"
