@@ -2,6 +2,7 @@
 
 #include "blocking/wake.h"
 #include "net/delivery.h"
+#include "net/suspended.h"
 #include "session/dispatch/sentinel_port.h"
 #include "session/shared/shared.h"
 
@@ -13,7 +14,7 @@ static bool may_be_late(const struct bzs_server *server) {
 bool bzs_sweep_is_due(const struct bzs_loop *loop) {
     const struct bzs_server *server = loop->worker.server;
     return loop->watches_soft_limits || may_be_late(server) || loop->worker.blocked_count > 0 ||
-           !bzs_link_is_alone(&loop->worker.waiting) || loop->spares.count > 0;
+           bzs_suspended_has_polled(loop) || loop->spares.count > 0;
 }
 
 /** Returns true if a client that has to log in has not done so within `login-timeout`. */
