@@ -23,10 +23,10 @@ function(blitzdb_add_binding_test name seconds)
                    "BLITZDB_LIBRARY=$<TARGET_FILE:blitzdb>;PYTHONDONTWRITEBYTECODE=1;TSAN_OPTIONS=detect_deadlocks=0")
 endfunction()
 
-# C++ is compiled as the library is, a sanitizer included.
+# C++ is compiled as the library is, a sanitizer included. The blank keeps CMake from dropping empty flags.
 if(BLITZDB_CXX)
     blitzdb_add_binding_test(
-        cpp 1800 sh ${here}/cpp/test_cpp.sh ${BLITZDB_CXX} $<TARGET_FILE:blitzdb> "${CMAKE_C_FLAGS}"
+        cpp 1800 sh ${here}/cpp/test_cpp.sh ${BLITZDB_CXX} $<TARGET_FILE:blitzdb> " ${CMAKE_C_FLAGS}"
         ${include_folders})
 else()
     message(STATUS "BlitzDB: no C++ compiler found, the test of the C++ binding is off")
