@@ -38,12 +38,6 @@ struct bzd_field {
     bool is_inverted; /**< the field is a text whose words are in the inverted index (text_index.h) */
 };
 
-/** Returns true if some key may have several values in the field. */
-static inline bool bzd_field_has_several(const struct bzd_field *field) {
-    return field->json != NULL &&
-           (!field->is_sorted || atomic_load_explicit(&field->json->has_several, memory_order_relaxed));
-}
-
 /** Makes the field read the hash field `name`, which is borrowed. */
 void bzd_field_set_source(struct bzd_field *field, const char *name);
 

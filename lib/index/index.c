@@ -191,7 +191,7 @@ static void count_failure(struct bzd_index *index, struct bzd_pair_changes *chan
 }
 
 /**
- * Updates `list_counts` and `list_fields` for an added or removed value that is not exactly one word. That
+ * Updates `list_counts` and `list_fields` for an added or removed list. That
  * needs the exclusive lock, so for a parallel write this only marks the plan as incomplete.
  */
 static void count_list(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field, bool adds) {
@@ -217,7 +217,7 @@ static void change_field(struct bzd_index *index, struct bzd_pair_changes *chang
     for (; bzd_field_next(&index->fields[field], &codes); has_code = true)
         change_pair(index, changes, field, (struct bzd_pair){codes.code, address}, source);
     if (bytes.data != NULL && index->fields[field].is.kind == BLITZDB_FIELD_WORD &&
-        (!has_code || codes.word.size != bytes.size))
+        index->fields[field].json == NULL && (!has_code || codes.word.size != bytes.size))
         count_list(index, changes, field, source != NULL);
     if (has_code)
         return;
@@ -275,6 +275,18 @@ static bool restore_value(void *user, struct bzd_slice bytes) {
     return (change->removed_count == count || change_value(change, bytes)) && change->removed_count > 0;
 }
 
+/** Counts a document that gains or loses a list. If a check fails, the count errs on the high side. */
+static void count_json_list(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned number,
+                            const uint8_t *before, const uint8_t *after) {
+    struct bzd_json_field *field = index->fields[number].json;
+    if (index->list_counts[number] == UINT8_MAX)
+        return;
+    const bool had = before != NULL && bzd_json_field_check_single(field, before) == BLITZDB_CANCELED;
+    const bool has = after != NULL && bzd_json_field_check_single(field, after) != BLITZDB_OK;
+    if (had != has)
+        count_list(index, changes, number, has);
+}
+
 /**
  * Updates the pairs of a JSON field. An unchanged value may share its pair with a removed value, so the new
  * document is searched for the removed codes. If there are too many of those, all values are added again.
@@ -288,6 +300,9 @@ static void update_json_field(struct bzd_index *index, struct bzd_pair_changes *
     blitzdb_status status = BLITZDB_OK;
     if (before == address)
         difference = bzd_json_field_compare(field, before, after);
+    if (difference.has_same_scope)
+        return;
+    count_json_list(index, changes, number, before, after);
     if (difference.removes)
         status = bzd_json_field_each_value(field, before, &difference, remove_value, &change);
     if (change.removed_count > REMOVED_CODES_MAX)

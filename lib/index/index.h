@@ -72,9 +72,9 @@ struct bzd_index {
     uint64_t failures[BLITZDB_INDEX_FIELDS_MAX];    /**< see blitzdb_index_info::failures */
     struct bzd_ivf *ivfs[BLITZDB_INDEX_FIELDS_MAX]; /**< for each approximate vector field; see vectors.h */
     /**
-     * For each WORD field, an upper bound on the number of values that are not exactly one word, such as
-     * lists of tags. A count that reaches UINT8_MAX stays there, so that a field with many lists can be
-     * written in parallel. A parallel write reads it without the lock.
+     * For each sorted field, an upper bound on the number of keys that have a *list*: several JSON values, or
+     * a WORD value that is not exactly one word. A count that reaches UINT8_MAX stays there, so that a field
+     * with many lists can be written in parallel. A parallel write reads it without the lock.
      */
     _Atomic uint8_t list_counts[BLITZDB_INDEX_FIELDS_MAX];
     struct bzd_field fields[];

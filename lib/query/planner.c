@@ -173,7 +173,7 @@ static void plan_test(struct bzd_execution *execution, struct bzd_plan *test) {
  */
 static bool narrow(const struct bzd_execution *execution, struct bzd_plan *all, const struct bzd_plan *part) {
     if (part->field == NULL || part->field->is.kind != BLITZDB_FIELD_NUMBER ||
-        bzd_field_has_several(part->field))
+        (part->field->json != NULL && !bzd_has_one_pair(&execution->view, part->field)))
         return false;
     for (size_t i = 0; i < all->part_count && i < COMPARED_MAX; i++) {
         struct bzd_plan *other = &all->parts[i];

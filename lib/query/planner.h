@@ -78,8 +78,7 @@ static inline uint64_t bzd_plan_hash_code(uint64_t code) {
 
 /** Returns true if every key that has this field has exactly one pair in the field's tree. */
 static inline bool bzd_has_one_pair(const struct bzd_view *view, const struct bzd_field *field) {
-    return field->is_sorted && (view->list_fields >> (field - view->fields) & 1) == 0 &&
-           !bzd_field_has_several(field);
+    return field->is_sorted && (view->list_fields >> (field - view->fields) & 1) == 0;
 }
 
 /** Fails the query and returns false if a filter is nested too deeply. The whole filter has the depth 1. */
