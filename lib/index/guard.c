@@ -257,11 +257,14 @@ static __attribute__((cold)) bool work(struct bzd_guard *guard) {
                bzd_build_step(index, false, NULL) == BLITZDB_OK)
             steps++;
     bool has_work = false;
-    for (const struct bzd_index *index = all->first; index != NULL; index = index->next) {
+    for (struct bzd_index *index = all->first; index != NULL; index = index->next) {
+        /* Only the first step of a round may move a long document. */
+        while (steps < STEPS_PER_ROUND && bzd_documents_are_compacting(&index->text.state.documents))
+            bzd_index_compact(index, steps++ == 0 ? BZD_DOCUMENT_LENGTH_MAX : 0);
         has_work |= index->state == BZD_INDEX_DROPPED || !bzd_index_is_built(index);
         has_garbage |= is_garbage(index);
     }
-    all->has_work = has_work;
+    all->has_work = has_work || steps == STEPS_PER_ROUND;
     bzd_index_unlock(all);
     if (has_garbage) {
         bzd_store_write_acquire_all(all->lock.store);

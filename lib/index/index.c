@@ -430,9 +430,7 @@ static void update_document(struct bzd_index *index, const uint8_t *before, cons
         clear_text(text, index->all->lock.store, false);
 }
 
-/** Does one step of compacting the document table (text/documents.h), after a document of `removed_words` has
- * been removed. A much longer document is not moved, because the removal would have to wait for that. */
-static void compact_documents(struct bzd_index *index, uint64_t removed_words) {
+void bzd_index_compact(struct bzd_index *index, uint64_t removed_words) {
     enum { FACTOR = 4, FREE_WORDS = 64 };
     struct bzd_text_index *text = &index->text;
     const uint64_t bytes = text->memory.bytes;
@@ -445,6 +443,8 @@ static void compact_documents(struct bzd_index *index, uint64_t removed_words) {
     } else if (text->memory.bytes != bytes) {
         bzd_observers_count(index->all->lock.store, text->memory.bytes - bytes);
     }
+    if (bzd_documents_are_compacting(&text->state.documents))
+        index->all->has_work = true;
 }
 
 /** Returns `entry`, which may be NULL, if it satisfies the filter of the index, and otherwise NULL. */
@@ -483,7 +483,7 @@ void bzd_index_plan_update(struct bzd_index *index, struct bzd_pair_changes *cha
         const uint64_t words = index->text.state.documents.length;
         update_document(index, before, after, address);
         if (after == NULL)
-            compact_documents(index, words - index->text.state.documents.length);
+            bzd_index_compact(index, words - index->text.state.documents.length);
     } else if (index->key_list_field == rest) {
         replace_pair(index, changes, rest, (struct bzd_pair){0, before}, (struct bzd_pair){0, address});
     }

@@ -122,7 +122,8 @@ struct bzd_indexes {
     struct bzd_core *core;
     struct bzd_index *first;     /**< protected like bzd_index::next */
     struct bzd_buffer by_prefix; /**< the array of prefix_table.h */
-    _Atomic bool has_work;       /**< an index may have to be built or freed; changed under the index lock */
+    /** An index may have to be built, compacted or freed. This changes under the index lock. */
+    _Atomic bool has_work;
     /** Held from the check of the unique fields until the change is logged and published. It is taken before
      * `lock`. */
     struct bzd_mutex unique_mutex;
@@ -193,6 +194,11 @@ void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint
  */
 void bzd_index_plan_update(struct bzd_index *index, struct bzd_pair_changes *changes, const uint8_t *before,
                            const uint8_t *after, const uint8_t *address);
+/**
+ * Does one step of compacting the document table (text/documents.h), after a document of `removed_words` has
+ * been removed. A much longer document is left for maintenance, so that the removal need not wait for it.
+ */
+void bzd_index_compact(struct bzd_index *index, uint64_t removed_words);
 /** Applies the pending changes. */
 void bzd_index_apply_pending(struct bzd_indexes *all);
 /** Adds a pair to one of the trees immediately. */

@@ -70,6 +70,10 @@ static inline uint32_t bzd_documents_next(const struct bzd_documents *documents)
     return documents->first_free != 0 ? documents->first_free - 1 : documents->gap;
 }
 
+static inline bool bzd_documents_are_compacting(const struct bzd_documents *documents) {
+    return documents->gap < documents->end;
+}
+
 /**
  * Adds or changes a document, or removes it if `entry` is NULL. Returns false if there is no memory; the
  * table can then only be released.

@@ -543,8 +543,8 @@ Test(text, the_document_table_shrinks) {
     }
 }
 
-/** The last document is long, so only the deletion of another long one may index it again. */
-Test(text, deleting_short_texts_does_not_move_a_long_one) {
+/** The last document is long, so the deletions of short ones leave it for maintenance to move. */
+Test(text, maintenance_moves_a_long_text) {
     static char long_text[4001];
     char key[16];
     for (size_t i = 0; i + 1 < sizeof long_text; i++)
@@ -558,6 +558,9 @@ Test(text, deleting_short_texts_does_not_move_a_long_one) {
     grow_and_shrink(1);
 
     cr_assert_gt(describe().memory_bytes, 8 * PEAK_KEYS);
+    for (uint32_t next_ms = 0; next_ms == 0;)
+        OK(blitzdb_pump(db, &next_ms));
+    cr_assert_lt(describe().memory_bytes, PEAK_KEYS);
     cr_assert_str_eq(found("owl"), "long");
 }
 
