@@ -307,10 +307,10 @@ static void update_json_field(struct bzd_index *index, struct bzd_pair_changes *
         status = bzd_json_field_each_value(field, before, &difference, remove_value, &change);
     if (change.removed_count > REMOVED_CODES_MAX)
         difference = (struct bzd_json_difference){.adds = after != NULL};
-    const bool has_unchanged = difference.common + difference.ends.head + difference.ends.tail > 0;
     change.address = address;
     change.source = after;
-    if (status != BLITZDB_NO_MEMORY && has_unchanged && change.removed_count > 0)
+    if (status != BLITZDB_NO_MEMORY && bzd_json_difference_has_unchanged(&difference) &&
+        change.removed_count > 0)
         status = bzd_json_field_each_value(field, after, NULL, restore_value, &change);
     if (status != BLITZDB_NO_MEMORY && difference.adds) {
         status = bzd_json_field_each_value(field, after, &difference, change_value, &change);

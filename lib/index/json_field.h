@@ -49,6 +49,10 @@ struct bzd_json_difference {
     bool has_same_scope; /**< the field's `scope` matches equal JSON in both documents */
 };
 
+static inline bool bzd_json_difference_has_unchanged(const struct bzd_json_difference *difference) {
+    return difference->common + difference->ends.head + difference->ends.tail > 0;
+}
+
 void bzd_json_document_init(struct bzd_json_document *document, struct bzd_heap *heap, const uint8_t *entry);
 
 /** Compiles the source of a field, which is borrowed. It can return INVALID or NO_MEMORY. */

@@ -65,12 +65,9 @@ static bool change_posting(struct bzd_text_index *text, struct bzd_slice word, u
 
 /** The fields that differ between the versions of a document. */
 struct changed_fields {
-    uint64_t numbers; /**< a bit for each field */
-    /**
-     * All changed fields are JSON fields that have only gained values, so only the new values are counted.
-     */
-    bool only_grow;
-    struct bzd_json_difference differences[BLITZDB_INDEX_FIELDS_MAX]; /**< valid if `only_grow` is set */
+    uint64_t numbers;  /**< a bit for each field */
+    bool skips_values; /**< they are JSON fields, and their unchanged values are not counted */
+    struct bzd_json_difference differences[BLITZDB_INDEX_FIELDS_MAX]; /**< valid if `skips_values` is set */
 };
 
 /** The state of counting the words of some fields in both versions of a document. */
@@ -104,16 +101,17 @@ static bool count_fields(struct counting *counting, const struct bzd_field *fiel
                          const struct changed_fields *changed, const uint8_t *const versions[2]) {
     for (uint64_t numbers = changed->numbers; numbers != 0; numbers &= numbers - 1) {
         const struct bzd_field *field = &fields[counting->number = (unsigned)__builtin_ctzll(numbers)];
+        const struct bzd_json_difference *difference = &changed->differences[counting->number];
         counting->field = &field->is;
-        for (counting->version = changed->only_grow; counting->version < 2; counting->version++) {
+        for (counting->version = changed->skips_values && !difference->removes; counting->version < 2;
+             counting->version++) {
             const uint8_t *entry = versions[counting->version];
             if (entry == NULL)
                 continue;
-            const bool is_read =
-                changed->only_grow
-                    ? bzd_json_field_each_value(field->json, entry, &changed->differences[counting->number],
-                                                count_words, counting) != BLITZDB_NO_MEMORY
-                    : bzd_field_each_value(field, entry, 0, count_words, counting);
+            const bool is_read = changed->skips_values
+                                     ? bzd_json_field_each_value(field->json, entry, difference, count_words,
+                                                                 counting) != BLITZDB_NO_MEMORY
+                                     : bzd_field_each_value(field, entry, 0, count_words, counting);
             if (!is_read || counting->has_failed)
                 return false;
         }
@@ -167,65 +165,70 @@ static bool update_term(struct bzd_text_index *text, struct bzd_term_count *term
             change_posting(text, word, other, false));
 }
 
-/** Adds a term's frequency from the index to its count, which covers only the newly added values. */
-static void add_old_frequency(const struct bzd_text_index *text, struct bzd_term_count *term,
-                              uint32_t document) {
+/**
+ * Completes the counts of a term, which cover only the changed values, with its frequency in the index.
+ * Returns false if that frequency is capped and falls, so that the result is unknown.
+ */
+static bool complete_term(const struct bzd_text_index *text, struct bzd_term_count *term, uint32_t document) {
     const struct bzd_slice word = bzd_term_counts_word(&text->counts, term);
     const uint64_t first = (uint64_t)document << BZD_POSTING_DOCUMENT_SHIFT | (unsigned)term->field
                                                                                   << BZD_POSTING_FIELD_SHIFT;
     struct bzd_posting_run run;
     if (!bzd_postings_seek(text->state.postings, word, first, &run) ||
         ((run.upper | *run.at) ^ first) >> BZD_POSTING_FIELD_SHIFT != 0 || !bzd_slice_equal(run.word, word))
-        return;
-    term->frequencies[0] = *run.at & BZD_FREQUENCY_MAX;
-    const unsigned sum = (unsigned)term->frequencies[0] + term->frequencies[1];
-    term->frequencies[1] = sum < BZD_FREQUENCY_MAX ? (uint8_t)sum : BZD_FREQUENCY_MAX;
+        return true;
+    const unsigned was = *run.at & BZD_FREQUENCY_MAX, is = was - term->frequencies[0] + term->frequencies[1];
+    term->frequencies[0] = (uint8_t)was;
+    term->frequencies[1] = is < BZD_FREQUENCY_MAX ? (uint8_t)is : BZD_FREQUENCY_MAX;
+    return was < BZD_FREQUENCY_MAX || is >= was;
 }
 
-/** Finds the highest frequency of each version, after completing the terms if the fields have only grown. */
-static void sum_up(struct counting *counting, const struct bzd_text_index *text, uint32_t document,
-                   bool only_grow) {
+/** Finds the highest frequency of each version. Returns false if a term cannot be completed. */
+static bool sum_up(struct counting *counting, const struct bzd_text_index *text, uint32_t document,
+                   bool skips_values) {
     for (size_t i = 0; i < bzd_term_counts_size(counting->counts); i++) {
         struct bzd_term_count *term = bzd_term_counts_at(counting->counts, i);
-        if (only_grow)
-            add_old_frequency(text, term, document);
+        if (skips_values && !complete_term(text, term, document))
+            return false;
         for (unsigned version = 0; version < 2; version++)
             if (term->frequencies[version] > counting->tops[version])
                 counting->tops[version] = term->frequencies[version];
     }
+    return true;
 }
 
-static bool counts_everything(const struct bzd_text_index *text, const struct changed_fields *changed) {
-    return changed->numbers == text->state.fields && !changed->only_grow;
-}
-
-/** Updates the postings of the changed fields. `stats` has zeros if everything is counted, and otherwise the
- * old statistics. It receives the new statistics. */
+/** Updates the postings of the changed fields. `stats_out` receives the new statistics. */
 static bool update_postings(struct bzd_text_index *text, const struct bzd_field *fields,
                             struct changed_fields *changed, const struct bzd_document_change *change,
-                            struct bzd_document_stats *stats) {
-    const bool counts_all = counts_everything(text, changed);
+                            struct bzd_document_stats *stats_out) {
+    const bool counts_all = changed->numbers == text->state.fields && !changed->skips_values;
+    const struct bzd_document_stats old = counts_all
+                                              ? (struct bzd_document_stats){0}
+                                              : bzd_documents_stats(&text->state.documents, change->number);
     struct counting counting = {.counts = &text->counts};
     if (!count_fields(&counting, fields, changed, change->versions))
         return false;
-    sum_up(&counting, text, change->number, changed->only_grow);
+    const bool is_complete = sum_up(&counting, text, change->number, changed->skips_values);
+    const uint64_t length = counting.lengths[1] + (counts_all ? 0 : old.length - counting.lengths[0]);
     /*
      * If the stored length is capped, or the most frequent word may have become rarer, the new statistics
-     * cannot be derived from the old ones. All fields are then counted.
+     * cannot be derived from the old ones. All fields are then counted. A highest frequency of 1 stays as
+     * long as any word does.
      */
-    if (!counts_all && (stats->length == BZD_DOCUMENT_LENGTH_MAX ||
-                        (counting.tops[0] == stats->top_frequency && counting.tops[1] < counting.tops[0]))) {
+    const bool loses_top = counting.tops[0] == old.top_frequency && counting.tops[1] < counting.tops[0] &&
+                           (old.top_frequency > 1 || length == 0);
+    if (!is_complete ||
+        (!counts_all && changed->numbers != 0 && (old.length == BZD_DOCUMENT_LENGTH_MAX || loses_top))) {
         bzd_term_counts_clear(&text->counts, false);
-        *stats = (struct bzd_document_stats){0};
-        changed->numbers = text->state.fields;
-        changed->only_grow = false;
-        return update_postings(text, fields, changed, change, stats);
+        changed->numbers = is_complete ? text->state.fields : changed->numbers;
+        changed->skips_values = false;
+        return update_postings(text, fields, changed, change, stats_out);
     }
-    const uint64_t length = counting.lengths[1] + (counts_all ? 0 : stats->length - counting.lengths[0]);
-    stats->length =
+    *stats_out = old;
+    stats_out->length =
         (length < BZD_DOCUMENT_LENGTH_MAX ? length : BZD_DOCUMENT_LENGTH_MAX) & BZD_DOCUMENT_LENGTH_MAX;
-    if (counting.tops[1] > stats->top_frequency)
-        stats->top_frequency = counting.tops[1] & BZD_FREQUENCY_MAX;
+    if (counting.tops[1] > stats_out->top_frequency)
+        stats_out->top_frequency = counting.tops[1] & BZD_FREQUENCY_MAX;
     for (size_t i = 0; i < bzd_term_counts_size(&text->counts); i++)
         if (!update_term(text, bzd_term_counts_at(&text->counts, i), change->number, counts_all))
             return false;
@@ -237,14 +240,16 @@ static bool update_postings(struct bzd_text_index *text, const struct bzd_field 
  */
 static void find_changed(struct changed_fields *changed, const struct bzd_field *fields,
                          const uint8_t *const versions[2]) {
-    changed->only_grow = versions[0] != NULL && versions[1] != NULL;
-    for (uint64_t left = changed->only_grow ? changed->numbers : 0; left != 0; left &= left - 1) {
+    changed->skips_values = false;
+    for (uint64_t left = versions[0] != NULL && versions[1] != NULL ? changed->numbers : 0; left != 0;
+         left &= left - 1) {
         const unsigned number = (unsigned)__builtin_ctzll(left);
         const struct bzd_json_difference *difference = &changed->differences[number];
         changed->differences[number] = bzd_field_compare(&fields[number], versions[0], versions[1]);
-        changed->only_grow &= !difference->removes;
         if (!difference->removes && !difference->adds)
             changed->numbers ^= (uint64_t)1 << number;
+        else
+            changed->skips_values |= bzd_json_difference_has_unchanged(difference);
     }
 }
 
@@ -254,9 +259,7 @@ bool bzd_text_index_update(struct bzd_text_index *text, const struct bzd_field *
     changed.numbers = text->state.fields;
     find_changed(&changed, fields, change->versions);
     struct bzd_document_stats stats = {0};
-    if (!counts_everything(text, &changed))
-        stats = bzd_documents_stats(&text->state.documents, change->number);
-    const bool is_done = changed.numbers == 0 || update_postings(text, fields, &changed, change, &stats);
+    const bool is_done = update_postings(text, fields, &changed, change, &stats);
     bzd_term_counts_clear(&text->counts, false);
     stats.may_expire = change->may_expire;
     return is_done &&

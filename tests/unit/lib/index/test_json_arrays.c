@@ -148,6 +148,22 @@ Test(json_arrays, a_change_beside_the_indexed_members_reads_only_its_element) {
     cr_assert_lt(read_count, FEW_READS);
 }
 
+/* These words occur once, so the document's highest frequency stays 2. */
+Test(json_arrays, a_removed_text_is_the_only_one_read) {
+    const blitzdb_index index = {sizeof index, "i", BLITZDB_TYPE_JSON, .fields = &fields[2],
+                                 .field_count = 1};
+    OK(blitzdb_index_create(db, &index, NULL));
+    read_count = 0;
+
+    replace(1000, VALUES);
+    erase(1001);
+
+    cr_assert_lt(read_count, FEW_READS);
+    cr_assert_str_eq(keys_with("text", "w3000"), "a");
+    cr_assert_str_eq(keys_with("text", "w1600"), "");
+    cr_assert_str_eq(keys_with("text", "w1607"), "");
+}
+
 /* The last number also occurs among the first 200. */
 Test(json_arrays, a_removal_reads_only_up_to_an_equal_value) {
     const int number = model[COUNT - 1];
@@ -196,8 +212,9 @@ static void describe_texts(char *text_out) {
     (void)sprintf(text_out, " %llu", (unsigned long long)info.entries);
 }
 
-/* The frequency of "often" passes its limit, and "both" and "w7" appear in a second field. */
-Test(json_arrays, added_texts_are_ranked_as_in_a_new_index) {
+/* The frequency of "often" passes its limit in both directions, and "both" and "w7" appear in a second field.
+ */
+Test(json_arrays, edited_texts_are_ranked_as_in_a_new_index) {
     const blitzdb_field texts[] = {fields[2], {"other", BLITZDB_FIELD_TEXT, .source = "$.items[*].other"}};
     const blitzdb_index index = {
         sizeof index, "i", BLITZDB_TYPE_JSON, BLITZDB_INDEX_REPLACE, .fields = texts, .field_count = 2};
@@ -207,10 +224,14 @@ Test(json_arrays, added_texts_are_ranked_as_in_a_new_index) {
     OK(blitzdb_index_create(db, &index, NULL));
 
     update(BLITZDB_JSON_APPEND, "$.items", 0, "{\"other\":\"both w7\"}");
-    for (int round = 0; round < 2; round++) {
+    for (int round = 0; round < 4; round++) {
         for (int i = 0; i < 100; i++)
-            update(BLITZDB_JSON_INSERT, "$.items", i * 17,
-                   i % 40 == 0 ? "{\"text\":\"rare both\",\"other\":\"w7\"}" : "{\"text\":\"often often\"}");
+            if (round >= 2)
+                update(BLITZDB_JSON_POP, "$.items", (99 - i) * 17, NULL);
+            else
+                update(BLITZDB_JSON_INSERT, "$.items", i * 17,
+                       i % 40 == 0 ? "{\"text\":\"rare both\",\"other\":\"w7\"}"
+                                   : "{\"text\":\"often often\"}");
         describe_texts(updated);
         OK(blitzdb_index_create(db, &index, NULL));
         describe_texts(rebuilt);
