@@ -176,18 +176,9 @@ static void plan_loads(struct planning *planning) {
 
 /* -- Stages ------------------------------------------------------------------------------------------ */
 
-static void *alloc_in_arena(void *execution, size_t size) {
-    return bzd_execution_alloc(execution, size, 1);
-}
-
-static void free_with_arena(void *execution, void *memory) {
-    (void)execution;
-    (void)memory;
-}
-
 static void plan_expression(struct planning *planning, struct bzd_stage *stage) {
     struct bzd_execution *execution = planning->execution;
-    const blitzdb_env arena = {.user = execution, .alloc = alloc_in_arena, .free = free_with_arena};
+    const blitzdb_env arena = bzd_execution_env(execution);
     const blitzdb_status status =
         bzd_expression_compile(&arena, bzd_slice_of(stage->step->expression, strlen(stage->step->expression)),
                                planning->pipeline->parameters, planning->pipeline->parameter_count,

@@ -2,6 +2,8 @@
 
 #include <math.h>
 
+#include <blitzdb/filters.h>
+
 void bzd_field_set_source(struct bzd_field *field, const char *name) {
     field->source = bzd_slice_of(name, strlen(name));
     field->hash = bzd_heap_hash(field->heap, field->source);
@@ -135,6 +137,15 @@ bool bzd_field_number(const struct bzd_field *field, struct bzd_slice bytes, uin
     uint64_t bits = bits_of(bytes), sign = (uint64_t)1 << (8 * bytes.size - 1);
     *code_out = field->is.format == BLITZDB_NUMBER_SIGNED ? (bits ^ sign) + (BZD_CODE_SIGN - sign) : bits;
     return true;
+}
+
+void bzd_code_to_datum(uint32_t format, uint64_t code, blitzdb_datum *datum_out) {
+    if (format == BLITZDB_NUMBER_FLOATING)
+        *datum_out = blitzdb_datum_real(bzd_real_of_code(code));
+    else if (format == BLITZDB_NUMBER_SIGNED)
+        *datum_out = blitzdb_datum_integer((int64_t)(code ^ BZD_CODE_SIGN));
+    else
+        *datum_out = blitzdb_datum_unsigned(code);
 }
 
 /** Parses 1 to 8 digits at once, and returns a negative number for any other text. The 7 bytes before the

@@ -12,6 +12,8 @@
 #ifndef BZD_FIELD_H
 #define BZD_FIELD_H
 
+#include <blitzdb/query.h>
+
 #include "base/z_order.h"
 #include "index/json_field.h"
 #include "index/pairs.h"
@@ -54,6 +56,9 @@ static inline uint64_t bzd_code_of_real(double number) {
 static inline double bzd_real_of_code(uint64_t code) {
     return bzd_double_of_bits(code >= BZD_CODE_SIGN ? code ^ BZD_CODE_SIGN : ~code);
 }
+
+/** Converts the code of a number in a ::blitzdb_number_format back to that number. */
+void bzd_code_to_datum(uint32_t format, uint64_t code, blitzdb_datum *datum_out);
 
 /** Returns the column of a longitude or the row of a latitude, in a grid with 2^32 cells for 360 degrees. The
  * count begins at -540 degrees, so that a range of columns can cross the antimeridian. */

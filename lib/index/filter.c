@@ -118,20 +118,13 @@ static bool add_block(struct bzd_scratch *scratch, size_t size) {
     return true;
 }
 
-static blitzdb_datum number_of_code(uint32_t format, uint64_t code) {
-    if (format == BLITZDB_NUMBER_FLOATING)
-        return blitzdb_datum_real(bzd_real_of_code(code));
-    return format == BLITZDB_NUMBER_SIGNED ? blitzdb_datum_integer((int64_t)(code ^ BZD_CODE_SIGN))
-                                           : blitzdb_datum_unsigned(code);
-}
-
 static bool take_property(void *user, struct bzd_slice bytes) {
     struct filter_run *run = user;
     const struct bzd_field *field = run->field;
     uint64_t code;
     if (field->is.kind == BLITZDB_FIELD_NUMBER) {
         if (bzd_field_number(field, bytes, &code))
-            *run->value = number_of_code(field->is.format, code);
+            bzd_code_to_datum(field->is.format, code, run->value);
         return false;
     }
     void *copy = field->json != NULL ? bzd_scratch_alloc(&run->scratch, bytes.size) : NULL;

@@ -68,6 +68,36 @@ void bzd_json_field_destroy(struct bzd_json_field *field) {
     bzd_free(field->env, field);
 }
 
+struct element_walk {
+    bzd_json_node_fn visit;
+    void *user;
+};
+
+static blitzdb_status visit_match(void *user, const struct bzd_json_match *match) {
+    const struct element_walk *walk = user;
+    struct bzd_json_children children;
+    struct bzd_json_node element;
+    blitzdb_status status = BLITZDB_OK;
+    if (match->value.kind != BLITZDB_JSON_ARRAY)
+        return walk->visit(walk->user, &match->value);
+    bzd_json_children_init(&children, &match->value, 0);
+    while (status == BLITZDB_OK && bzd_json_next(&children, NULL, &element))
+        status = walk->visit(walk->user, &element);
+    return status;
+}
+
+static blitzdb_status each_element(const struct bzd_json_path *path, const struct bzd_json_node *root,
+                                   bzd_json_node_fn visit, void *user) {
+    return bzd_json_path_evaluate(path, root, 0, visit_match, &(struct element_walk){visit, user});
+}
+
+blitzdb_status bzd_json_field_each_element(const struct bzd_json_field *field, const uint8_t *entry,
+                                           bzd_json_node_fn visit, void *user) {
+    struct bzd_json_document document;
+    bzd_json_document_init(&document, field->heap, entry);
+    return each_element(&field->path, &document.root, visit, user);
+}
+
 /** A walk over the values of a field. */
 struct value_walk {
     struct bzd_json_field *field;
@@ -106,24 +136,13 @@ bool bzd_json_field_has_wrong_type(const struct bzd_json_field *field, const uin
     return value.kind != BLITZDB_JSON_NULL && !bzd_json_field_is_suitable(field, &value);
 }
 
-static blitzdb_status visit_if_suitable(struct value_walk *walk, const struct bzd_json_node *node) {
+static blitzdb_status visit_if_suitable(void *user, const struct bzd_json_node *node) {
+    struct value_walk *walk = user;
     if (!bzd_json_field_is_suitable(walk->field, node))
         return BLITZDB_OK;
     const blitzdb_status status =
         walk->known == NULL || walk->count >= walk->known->common ? walk->visit(walk, node) : BLITZDB_OK;
     walk->count += status == BLITZDB_OK;
-    return status;
-}
-
-static blitzdb_status visit_match(void *user, const struct bzd_json_match *match) {
-    struct bzd_json_children children;
-    struct bzd_json_node element;
-    blitzdb_status status = BLITZDB_OK;
-    if (match->value.kind != BLITZDB_JSON_ARRAY)
-        return visit_if_suitable(user, &match->value);
-    bzd_json_children_init(&children, &match->value, 0);
-    while (status == BLITZDB_OK && bzd_json_next(&children, NULL, &element))
-        status = visit_if_suitable(user, &element);
     return status;
 }
 
@@ -145,7 +164,7 @@ static blitzdb_status walk_changed_elements(struct value_walk *walk,
     for (size_t left = bzd_json_length(&node) - ends.head - ends.tail;
          left > 0 && status == BLITZDB_OK && bzd_json_next(&children, NULL, &node); left--)
         status = field->path.is_definite ? visit_if_suitable(walk, &node)
-                                         : bzd_json_path_evaluate(&field->rest, &node, 0, visit_match, walk);
+                                         : each_element(&field->rest, &node, visit_if_suitable, walk);
     return status;
 }
 
@@ -156,7 +175,7 @@ static bool has_common_ends(const struct bzd_json_difference *difference) {
 static blitzdb_status walk_values(struct value_walk *walk, const struct bzd_json_document *document) {
     if (has_common_ends(walk->known))
         return walk_changed_elements(walk, document);
-    return bzd_json_path_evaluate(&walk->field->path, &document->root, 0, visit_match, walk);
+    return each_element(&walk->field->path, &document->root, visit_if_suitable, walk);
 }
 
 static bool read_string(const struct bzd_json_node *string, struct bzd_buffer *scratch,

@@ -30,6 +30,9 @@ struct bzd_json_field {
 /** Receives one value of a field, which is valid until the function returns. It returns false to stop. */
 typedef bool (*bzd_field_value_fn)(void *user, struct bzd_slice bytes);
 
+/** Receives a JSON value, which is valid until the function returns. Any result but OK stops the walk. */
+typedef blitzdb_status (*bzd_json_node_fn)(void *user, const struct bzd_json_node *node);
+
 /** A document that is borrowed from its entry. The structure must not be moved. */
 struct bzd_json_document {
     struct bzd_value value;
@@ -61,6 +64,9 @@ blitzdb_status bzd_json_field_create(const blitzdb_field *declared, struct bzd_h
                                      blitzdb_error *error);
 void bzd_json_field_destroy(struct bzd_json_field *field);
 
+/** Passes each match of the path to `visit`, whatever its kind. An array is replaced by its elements. */
+blitzdb_status bzd_json_field_each_element(const struct bzd_json_field *field, const uint8_t *entry,
+                                           bzd_json_node_fn visit, void *user);
 /**
  * Passes the field's values to `fn`. If `difference` is not NULL, the values that it reports as unchanged are
  * skipped. It can return NO_MEMORY, CANCELED if `fn` stops it, or TOO_LARGE if the path reaches its work

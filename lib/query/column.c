@@ -162,7 +162,7 @@ void bzd_column_read(const struct bzd_column *column, struct bzd_execution *exec
         if (bytes.data != NULL && field->source.data != NULL)
             datum_out->bytes = (blitzdb_bytes){bytes.data, bytes.size};
     } else if (kind == BLITZDB_FIELD_NUMBER) {
-        bzd_datum_of_code(field->is.format, code, datum_out);
+        bzd_code_to_datum(field->is.format, code, datum_out);
         if (field->source.data != NULL)
             datum_out->bytes = (blitzdb_bytes){bytes.data, bytes.size};
     } else if (column->measure != NULL) {

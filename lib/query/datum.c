@@ -6,20 +6,11 @@ void bzd_datum_of_real(double real, blitzdb_datum *datum_out) {
     *datum_out = isnan(real) ? blitzdb_datum_none() : blitzdb_datum_real(real);
 }
 
-void bzd_datum_of_code(uint32_t format, uint64_t code, blitzdb_datum *datum_out) {
-    if (format == BLITZDB_NUMBER_FLOATING)
-        *datum_out = blitzdb_datum_real(bzd_real_of_code(code));
-    else if (format == BLITZDB_NUMBER_SIGNED)
-        *datum_out = blitzdb_datum_integer((int64_t)(code ^ BZD_CODE_SIGN));
-    else
-        *datum_out = blitzdb_datum_unsigned(code);
-}
-
 bool bzd_datum_to_number(const blitzdb_datum *given, blitzdb_datum *number_out) {
     if (given->kind == BLITZDB_DATUM_INTEGER)
         *number_out = blitzdb_datum_integer(given->integer);
     else if (given->kind == BLITZDB_DATUM_UNSIGNED)
-        bzd_datum_of_code(BLITZDB_NUMBER_UNSIGNED, (uint64_t)given->integer, number_out);
+        bzd_code_to_datum(BLITZDB_NUMBER_UNSIGNED, (uint64_t)given->integer, number_out);
     else
         bzd_datum_of_real(given->kind == BLITZDB_DATUM_REAL ? given->real : (double)NAN, number_out);
     return number_out->kind != BLITZDB_DATUM_NONE;
@@ -63,7 +54,7 @@ bool bzd_datum_bound(const blitzdb_datum *number, uint32_t format, int side, boo
                      uint64_t *code_out) {
     blitzdb_datum beside;
     uint64_t code = adjacent_code(number, format);
-    bzd_datum_of_code(format, code, &beside);
+    bzd_code_to_datum(format, code, &beside);
     bool is_inside = side * bzd_datum_compare(&beside, number) >= (is_excluded ? 1 : 0);
     *code_out = is_inside ? code : code + (uint64_t)side;
     return is_inside || code != (side > 0 ? UINT64_MAX : 0);

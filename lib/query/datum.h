@@ -23,8 +23,6 @@ static inline bool bzd_datum_is_open(const blitzdb_datum *end) {
     return end->kind == BLITZDB_DATUM_NONE && end->integer == 0 && end->real == 0 && end->bytes.size == 0;
 }
 
-/** Decodes the sort code of a number in a ::blitzdb_number_format. */
-void bzd_datum_of_code(uint32_t format, uint64_t code, blitzdb_datum *datum_out);
 /** Makes a datum of a double. NaN becomes the absent value. */
 void bzd_datum_of_real(double real, blitzdb_datum *datum_out);
 /** Normalizes a caller's number to the form that results have. Returns false if the datum is not a number. */

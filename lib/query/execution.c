@@ -145,6 +145,30 @@ void *bzd_execution_alloc(struct bzd_execution *execution, size_t count, size_t 
     return memset(execution->spare - words, 0, bytes);
 }
 
+/** Each block is preceded by a word with its size, so that the block can be copied when it grows. */
+static void *arena_realloc(void *execution, void *memory, size_t size) {
+    uint64_t *block = bzd_execution_alloc(execution, size / sizeof *block + 2, sizeof *block);
+    if (block == NULL)
+        return NULL;
+    *block++ = size;
+    const size_t old_size = memory != NULL ? (size_t)((uint64_t *)memory)[-1] : 0;
+    return old_size > 0 ? memcpy(block, memory, old_size < size ? old_size : size) : block;
+}
+
+static void *arena_alloc(void *execution, size_t size) {
+    return arena_realloc(execution, NULL, size);
+}
+
+static void arena_free(void *execution, void *memory) {
+    (void)execution;
+    (void)memory;
+}
+
+__attribute__((noinline)) blitzdb_env bzd_execution_env(struct bzd_execution *execution) {
+    return (blitzdb_env){
+        .user = execution, .alloc = arena_alloc, .realloc = arena_realloc, .free = arena_free};
+}
+
 const struct bzd_field *bzd_execution_field(const struct bzd_execution *execution, const char *name) {
     for (size_t i = 0; i < execution->view.declared->field_count; i++)
         if (strcmp(execution->view.fields[i].is.name, name) == 0)

@@ -53,6 +53,9 @@ bool bzd_execution_fail(struct bzd_execution *execution, blitzdb_status status, 
 /** Allocates a zeroed array from the arena. Returns NULL if the query has failed. */
 void *bzd_execution_alloc(struct bzd_execution *execution, size_t count, size_t size);
 
+/** Returns an environment that allocates from the arena. A failed allocation ends the query. */
+blitzdb_env bzd_execution_env(struct bzd_execution *execution);
+
 /** Returns the index's field of this name, or NULL. */
 const struct bzd_field *bzd_execution_field(const struct bzd_execution *execution, const char *name);
 

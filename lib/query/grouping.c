@@ -251,9 +251,9 @@ static void read_sum(const struct bzd_accumulator *accumulator, uint32_t format,
     if (format == BLITZDB_NUMBER_FLOATING)
         bzd_datum_of_real(accumulator->sum, datum_out);
     else if (accumulator->high == 0)
-        bzd_datum_of_code(BLITZDB_NUMBER_UNSIGNED, accumulator->code, datum_out);
+        bzd_code_to_datum(BLITZDB_NUMBER_UNSIGNED, accumulator->code, datum_out);
     else if (accumulator->high == -1 && accumulator->code >= BZD_CODE_SIGN)
-        bzd_datum_of_code(BLITZDB_NUMBER_SIGNED, accumulator->code ^ BZD_CODE_SIGN, datum_out);
+        bzd_code_to_datum(BLITZDB_NUMBER_SIGNED, accumulator->code ^ BZD_CODE_SIGN, datum_out);
     else
         bzd_datum_of_real((double)accumulator->high * 0x1p64 + (double)accumulator->code, datum_out);
 }
@@ -265,13 +265,13 @@ void bzd_grouping_read(const struct bzd_grouping *grouping, const struct bzd_row
     if (column->kind == BLITZDB_COLUMN_GROUP)
         bzd_column_read(column, grouping->execution, group->entry, &(struct bzd_buffer){0}, datum_out);
     else if (column->kind == BLITZDB_COLUMN_COUNT)
-        bzd_datum_of_code(BLITZDB_NUMBER_UNSIGNED, accumulator->count, datum_out);
+        bzd_code_to_datum(BLITZDB_NUMBER_UNSIGNED, accumulator->count, datum_out);
     else if (accumulator->count == 0 && column->kind != BLITZDB_COLUMN_SUM)
         *datum_out = blitzdb_datum_none();
     else if (column->kind == BLITZDB_COLUMN_SUM || column->kind == BLITZDB_COLUMN_AVG)
         read_sum(accumulator, column->field->is.format, datum_out);
     else if (is_number(column->field))
-        bzd_datum_of_code(column->field->is.format, accumulator->code, datum_out);
+        bzd_code_to_datum(column->field->is.format, accumulator->code, datum_out);
     else
         *datum_out = blitzdb_datum_bytes(accumulator->bytes.data, accumulator->bytes.size);
     if (column->kind == BLITZDB_COLUMN_AVG && datum_out->kind != BLITZDB_DATUM_NONE)

@@ -2,36 +2,11 @@
 
 #include "json/text.h"
 
-/** Each block is preceded by a word with its size, so that the block can be copied when it grows. */
-static void *arena_realloc(void *execution, void *memory, size_t size) {
-    uint64_t *block = bzd_execution_alloc(execution, size / sizeof *block + 2, sizeof *block);
-    if (block == NULL)
-        return NULL;
-    *block++ = size;
-    const size_t old_size = memory != NULL ? (size_t)((uint64_t *)memory)[-1] : 0;
-    return old_size > 0 ? memcpy(block, memory, old_size < size ? old_size : size) : block;
-}
-
-static void *arena_alloc(void *execution, size_t size) {
-    return arena_realloc(execution, NULL, size);
-}
-
-static void arena_free(void *execution, void *memory) {
-    (void)execution;
-    (void)memory;
-}
-
-/** Returns an environment that allocates from the query's arena. A failed allocation ends the query. */
-static __attribute__((noinline)) blitzdb_env arena_of(struct bzd_execution *execution) {
-    return (blitzdb_env){
-        .user = execution, .alloc = arena_alloc, .realloc = arena_realloc, .free = arena_free};
-}
-
 bool bzd_json_column_init(struct bzd_execution *execution, struct bzd_field *field) {
     blitzdb_env *arena = bzd_execution_alloc(execution, 1, sizeof *arena);
     if (arena == NULL || execution->status != BLITZDB_OK)
         return false;
-    *arena = arena_of(execution);
+    *arena = bzd_execution_env(execution);
     /* A name that is not a JSON path gets the path `$[0:0]`, which matches nothing. It then behaves like a
      * hash field that no key has. */
     field->is.source = field->is.name[0] == '$' ? NULL : "$[0:0]";
@@ -53,7 +28,7 @@ bool bzd_json_column_charge(struct bzd_execution *execution, const struct bzd_fi
 
 static void check_read(struct bzd_execution *execution, const struct bzd_field *field,
                        blitzdb_status status) {
-    if (status != BLITZDB_OK && status != BLITZDB_NOT_FOUND)
+    if (status != BLITZDB_OK && status != BLITZDB_NOT_FOUND && status != BLITZDB_CANCELED)
         bzd_execution_fail(execution, status, field->is.name,
                            status == BLITZDB_TOO_LARGE ? "visits too many values; use a simpler path"
                                                        : "could not be read from a document");
@@ -91,7 +66,7 @@ static blitzdb_status show_node(const struct bzd_json_node *node, bool is_text, 
 
 void bzd_json_column_show_node(struct bzd_execution *execution, const struct bzd_json_node *node,
                                struct bzd_buffer *text, blitzdb_datum *datum_out) {
-    const blitzdb_env arena = arena_of(execution);
+    const blitzdb_env arena = bzd_execution_env(execution);
     text->env = &arena;
     text->size = 0;
     *datum_out = blitzdb_datum_none();
@@ -122,52 +97,41 @@ static blitzdb_status show_all(const struct bzd_field *field, const struct bzd_j
     return status;
 }
 
+void bzd_json_column_each(struct bzd_execution *execution, const struct bzd_field *field,
+                          const uint8_t *entry, bzd_json_node_fn visit, void *user) {
+    if (bzd_json_column_charge(execution, field, entry))
+        check_read(execution, field, bzd_json_field_each_element(field->json, entry, visit, user));
+}
+
 struct value_search {
+    struct bzd_execution *execution;
     const struct bzd_json_field *field;
-    struct bzd_json_node value;
+    struct bzd_buffer *text;
+    blitzdb_datum *datum;
 };
 
 /** As in the index, null is never a value, and a declared field has only values of its own kind. */
-static bool is_value(const struct value_search *search) {
-    return search->field->takes_any_kind ? search->value.kind != BLITZDB_JSON_NULL
-                                         : bzd_json_field_is_suitable(search->field, &search->value);
-}
-
-/** Returns CANCELED once it has found a value. */
-static blitzdb_status find_value(void *user, const struct bzd_json_match *match) {
-    struct value_search *search = user;
-    struct bzd_json_children children;
-    search->value = match->value;
-    if (match->value.kind != BLITZDB_JSON_ARRAY)
-        return is_value(search) ? BLITZDB_CANCELED : BLITZDB_OK;
-    bzd_json_children_init(&children, &match->value, 0);
-    while (bzd_json_next(&children, NULL, &search->value))
-        if (is_value(search))
-            return BLITZDB_CANCELED;
-    return BLITZDB_OK;
+static blitzdb_status show_if_value(void *user, const struct bzd_json_node *node) {
+    const struct value_search *search = user;
+    if (search->field->takes_any_kind ? node->kind == BLITZDB_JSON_NULL
+                                      : !bzd_json_field_is_suitable(search->field, node))
+        return BLITZDB_OK;
+    bzd_json_column_show_node(search->execution, node, search->text, search->datum);
+    return BLITZDB_CANCELED;
 }
 
 void bzd_json_column_first(struct bzd_execution *execution, const struct bzd_field *field,
                            const uint8_t *entry, struct bzd_buffer *text, blitzdb_datum *datum_out) {
-    struct bzd_json_document document;
-    struct value_search search = {.field = field->json};
     *datum_out = blitzdb_datum_none();
-    if (!bzd_json_column_charge(execution, field, entry))
-        return;
-    bzd_json_document_init(&document, field->heap, entry);
-    const blitzdb_status status =
-        bzd_json_path_evaluate(&field->json->path, &document.root, 0, find_value, &search);
-    if (status == BLITZDB_CANCELED)
-        bzd_json_column_show_node(execution, &search.value, text, datum_out);
-    else
-        check_read(execution, field, status);
+    bzd_json_column_each(execution, field, entry, show_if_value,
+                         &(struct value_search){execution, field->json, text, datum_out});
 }
 
 enum shown { FIRST_MATCH, FIRST_MATCH_AS_TEXT, ALL_MATCHES };
 
 static void show_matches(struct bzd_execution *execution, const struct bzd_field *field, const uint8_t *entry,
                          enum shown shown, struct bzd_buffer *text, blitzdb_datum *datum_out) {
-    const blitzdb_env arena = arena_of(execution);
+    const blitzdb_env arena = bzd_execution_env(execution);
     struct bzd_json_document document;
     struct bzd_json_node match;
     *datum_out = blitzdb_datum_none();
@@ -213,7 +177,7 @@ static bool take_first_value(void *user, struct bzd_slice bytes) {
 
 void bzd_json_column_value(struct bzd_execution *execution, const struct bzd_field *field,
                            const uint8_t *entry, struct bzd_buffer *text, blitzdb_datum *datum_out) {
-    const blitzdb_env arena = arena_of(execution);
+    const blitzdb_env arena = bzd_execution_env(execution);
     text->env = &arena;
     *datum_out = blitzdb_datum_none();
     if (field->json->takes_any_kind || field->is.kind == BLITZDB_FIELD_VECTOR)

@@ -23,6 +23,10 @@ bool bzd_json_column_init(struct bzd_execution *execution, struct bzd_field *fie
 bool bzd_json_column_charge(struct bzd_execution *execution, const struct bzd_field *field,
                             const uint8_t *entry);
 
+/** Calls bzd_json_field_each_element(), and counts its work. `visit` may stop it by returning CANCELED. */
+void bzd_json_column_each(struct bzd_execution *execution, const struct bzd_field *field,
+                          const uint8_t *entry, bzd_json_node_fn visit, void *user);
+
 /**
  * Reads the value by which a key is sorted and grouped. The bytes may be stored in `text`, which must be
  * zeroed before its first use. They are valid until that buffer is reused or the query ends.

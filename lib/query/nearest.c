@@ -41,8 +41,7 @@ static bool examine(struct bzd_index_scan *scan, uint64_t count) {
     const uint64_t effort = scan->execution->query.effort;
     scan->examined += count;
     if (effort != 0 && scan->examined > effort)
-        bzd_execution_fail(scan->execution, BLITZDB_TOO_LARGE, NULL,
-                           "the query must examine more keys; raise its effort");
+        bzd_execution_fail_over_budget(scan->execution);
     return bzd_execution_step(scan->execution, count);
 }
 
