@@ -24,11 +24,9 @@ uint64_t bzd_reducer_hash(const struct bzd_execution *execution, uint64_t hash, 
 static void *item_at(struct bzd_reducer *reducer, struct bzd_execution *execution, size_t index,
                      size_t size) {
     if (index * size == reducer->buffer.size) {
-        void *grown = bzd_execution_alloc(execution, 2 * index + 2, size);
+        void *grown = bzd_execution_grow(execution, reducer->buffer.data, index, 2 * index + 2, size);
         if (grown == NULL)
             return NULL;
-        if (index > 0)
-            memcpy(grown, reducer->buffer.data, reducer->buffer.size);
         reducer->buffer = (blitzdb_bytes){grown, (2 * index + 2) * size};
     }
     return (char *)reducer->buffer.data + index * size;

@@ -145,6 +145,12 @@ void *bzd_execution_alloc(struct bzd_execution *execution, size_t count, size_t 
     return memset(execution->spare - words, 0, bytes);
 }
 
+void *bzd_execution_grow(struct bzd_execution *execution, const void *items, size_t count, size_t capacity,
+                         size_t size) {
+    void *grown = bzd_execution_alloc(execution, capacity, size);
+    return grown != NULL && count > 0 ? memcpy(grown, items, count * size) : grown;
+}
+
 /** Each block is preceded by a word with its size, so that the block can be copied when it grows. */
 static void *arena_realloc(void *execution, void *memory, size_t size) {
     uint64_t *block = bzd_execution_alloc(execution, size / sizeof *block + 2, sizeof *block);

@@ -53,6 +53,11 @@ bool bzd_execution_fail(struct bzd_execution *execution, blitzdb_status status, 
 /** Allocates a zeroed array from the arena. Returns NULL if the query has failed. */
 void *bzd_execution_alloc(struct bzd_execution *execution, size_t count, size_t size);
 
+/** Allocates a zeroed array of `capacity` items, and copies `count` items to its start. It can return NULL.
+ */
+void *bzd_execution_grow(struct bzd_execution *execution, const void *items, size_t count, size_t capacity,
+                         size_t size);
+
 /** Returns an environment that allocates from the arena. A failed allocation ends the query. */
 blitzdb_env bzd_execution_env(struct bzd_execution *execution);
 

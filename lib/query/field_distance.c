@@ -163,15 +163,6 @@ double bzd_field_distance_of_document(const struct bzd_field_distance *measure,
     return nearest.distance;
 }
 
-static void measure_documents(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
-                              uint64_t keys, double distances_out[]) {
-    bzd_key_batch_load(batch, keys, true);
-    while (keys != 0) {
-        const unsigned i = bzd_key_batch_next(&keys);
-        distances_out[i] = bzd_field_distance_of_document(measure, batch->execution, batch->pairs[i].entry);
-    }
-}
-
 uint64_t bzd_field_distance_of_keys(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
                                     uint64_t keys, double distances_out[]) {
     struct bzd_slice bytes[BZD_KEY_BATCH_MAX];
@@ -179,13 +170,16 @@ uint64_t bzd_field_distance_of_keys(const struct bzd_field_distance *measure, st
     if (is_point)
         keys = bzd_key_batch_bytes(batch, keys, measure->field, bytes);
     else if (measure->field->json != NULL)
-        measure_documents(measure, batch, keys, distances_out);
+        bzd_key_batch_load(batch, keys, true);
     else
         measure_vectors(measure, batch, keys, distances_out);
     for (uint64_t left = keys; left != 0;) {
         unsigned i = bzd_key_batch_next(&left);
         if (is_point)
             distances_out[i] = bzd_field_distance_of(measure, bytes[i]);
+        else if (measure->field->json != NULL)
+            distances_out[i] =
+                bzd_field_distance_of_document(measure, batch->execution, batch->pairs[i].entry);
         if (isnan(distances_out[i]))
             keys ^= (uint64_t)1 << i;
     }

@@ -25,10 +25,10 @@ static void append(struct bzd_highlight *output, struct bzd_execution *execution
                    size_t size) {
     if (size > output->capacity - output->size) {
         const size_t capacity = 2 * (output->size + size);
-        uint8_t *grown = bzd_execution_alloc(execution, capacity, 1);
+        uint8_t *grown = bzd_execution_grow(execution, output->bytes, output->size, capacity, 1);
         if (grown == NULL)
             return;
-        output->bytes = output->size > 0 ? memcpy(grown, output->bytes, output->size) : grown;
+        output->bytes = grown;
         output->capacity = capacity;
     }
     if (size > 0)

@@ -5,11 +5,10 @@ enum { CAPACITY_MIN = 256 };
 bool bzd_hits_reserve(struct bzd_hits *hits, size_t count) {
     if (count > hits->capacity - hits->top) {
         const size_t capacity = 2 * hits->capacity + count + CAPACITY_MIN;
-        struct bzd_hit *all = bzd_execution_alloc(hits->execution, capacity, sizeof *all);
+        struct bzd_hit *all =
+            bzd_execution_grow(hits->execution, hits->all, hits->top, capacity, sizeof *all);
         if (all == NULL)
             return false;
-        if (hits->top > 0)
-            memcpy(all, hits->all, hits->top * sizeof *all);
         hits->all = all;
         hits->capacity = capacity;
     }

@@ -55,38 +55,29 @@ static uint64_t read_structs(const struct bzd_key_batch *batch, uint64_t keys, s
     return keys;
 }
 
-/** Reads the first value of each document, into whichever of the two arrays is not NULL. */
-static uint64_t read_documents(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field,
-                               struct bzd_slice *bytes_out, uint64_t *codes_out) {
-    bzd_key_batch_load(batch, keys, true);
-    for (uint64_t left = keys; left != 0;) {
-        const unsigned i = bzd_key_batch_next(&left);
-        blitzdb_datum value;
-        bzd_json_column_value(batch->execution, field, batch->pairs[i].entry, &(struct bzd_buffer){0},
-                              &value);
-        keys ^= (uint64_t)(value.kind == BLITZDB_DATUM_NONE) << i;
-        if (bytes_out != NULL)
-            bytes_out[i] = bzd_slice_of(value.bytes.data, value.bytes.size);
-        else
-            codes_out[i] = bzd_code_of_real(value.real);
-    }
-    return keys;
-}
-
-/** Returns the documents that have a value for a field. The values are not kept, so they share one buffer. */
-static uint64_t documents_with_field(struct bzd_key_batch *batch, uint64_t keys,
-                                     const struct bzd_field *field) {
+/**
+ * Returns the documents that have a value for a field, and stores the first value of each in the arrays that
+ * are not NULL. Unless the bytes are wanted, the values share one buffer.
+ */
+static __attribute__((noinline)) uint64_t read_documents(struct bzd_key_batch *batch, uint64_t keys,
+                                                         const struct bzd_field *field,
+                                                         struct bzd_slice *bytes_out, uint64_t *codes_out) {
     struct bzd_execution *execution = batch->execution;
     bzd_key_batch_load(batch, keys, true);
     for (uint64_t left = keys; left != 0;) {
         const unsigned i = bzd_key_batch_next(&left);
         blitzdb_datum value;
-        if (field->is.kind == BLITZDB_FIELD_VECTOR) {
+        if (bytes_out == NULL && field->is.kind == BLITZDB_FIELD_VECTOR) {
             keys ^= (uint64_t)!bzd_json_field_vector(field->json, batch->pairs[i].entry, NULL) << i;
-        } else {
-            bzd_json_column_value(execution, field, batch->pairs[i].entry, &execution->json_text, &value);
-            keys ^= (uint64_t)(value.kind == BLITZDB_DATUM_NONE) << i;
+            continue;
         }
+        bzd_json_column_value(execution, field, batch->pairs[i].entry,
+                              bytes_out != NULL ? &(struct bzd_buffer){0} : &execution->json_text, &value);
+        keys ^= (uint64_t)(value.kind == BLITZDB_DATUM_NONE) << i;
+        if (bytes_out != NULL)
+            bytes_out[i] = bzd_slice_of(value.bytes.data, value.bytes.size);
+        if (codes_out != NULL)
+            codes_out[i] = bzd_code_of_real(value.real);
     }
     return keys;
 }
@@ -125,7 +116,7 @@ uint64_t bzd_key_batch_with_field(struct bzd_key_batch *batch, uint64_t keys, co
     if (field->is.kind == BLITZDB_FIELD_NUMBER)
         return bzd_key_batch_numbers(batch, keys, field, codes);
     if (field->json != NULL)
-        return documents_with_field(batch, keys, field);
+        return read_documents(batch, keys, field, NULL, NULL);
     uint64_t present = bzd_key_batch_bytes(batch, keys, field, bytes);
     for (uint64_t left = present; field->is.kind == BLITZDB_FIELD_POINT && left != 0;) {
         unsigned i = bzd_key_batch_next(&left);

@@ -17,11 +17,10 @@ static struct bzd_slice after(struct bzd_slice word, size_t size) {
 static void add_form(struct bzd_execution *execution, struct bzd_term *term,
                      const struct bzd_posting_run *run, uint64_t fields) {
     if (term->form_count == term->capacity) {
-        struct bzd_form *forms = bzd_execution_alloc(execution, 4 * term->capacity + 1, sizeof *forms);
+        struct bzd_form *forms = bzd_execution_grow(execution, term->forms, term->form_count,
+                                                    4 * term->capacity + 1, sizeof *forms);
         if (forms == NULL)
             return;
-        if (term->form_count > 0)
-            memcpy(forms, term->forms, term->form_count * sizeof *forms);
         term->forms = forms;
         term->capacity = 4 * term->capacity + 1;
     }
@@ -48,8 +47,8 @@ static void add_stem_variants(struct bzd_execution *execution, struct bzd_term *
     const struct bzd_slice link = {room[0], bzd_stemmer_link(&text->stemmer, word, room[0])};
     const struct bzd_slice stem = {room[0] + 1, link.size - 2};
     size_t size = link.size;
-    /* The dictionary has no stem link (text/stemmer.h) for a word that is its own stem, so the stem is added
-     * separately. That is correct only if stemming leaves the stem unchanged. */
+    /* The dictionary has no stem link (index/text_index.h) for a word that is its own stem, so the stem is
+     * added separately. That is correct only if stemming leaves the stem unchanged. */
     if (size > 0 && stem.size <= BZD_STEMMED_SIZE_MAX && !bzd_slice_equal(stem, word)) {
         size = bzd_stemmer_link(&text->stemmer, stem, room[1]);
         if (bzd_slice_equal(link, bzd_slice_of(room[1], size)))

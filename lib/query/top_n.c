@@ -55,12 +55,10 @@ static void sort(const struct bzd_top_n *top, struct bzd_top_n_row **rows, size_
 
 static bool grow(struct bzd_top_n *top) {
     const size_t capacity = top->capacity > 0 ? 2 * top->capacity : 32;
-    struct bzd_top_n_row **rows =
-        bzd_execution_alloc(top->execution, capacity + capacity / 2, sizeof(struct bzd_top_n_row *));
+    struct bzd_top_n_row **rows = bzd_execution_grow(top->execution, top->rows, top->count,
+                                                     capacity + capacity / 2, sizeof(struct bzd_top_n_row *));
     if (rows == NULL)
         return false;
-    if (top->count > 0)
-        memcpy(rows, top->rows, top->count * sizeof(struct bzd_top_n_row *));
     top->rows = rows;
     top->capacity = capacity;
     return true;
