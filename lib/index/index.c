@@ -243,10 +243,22 @@ struct value_change {
     const uint8_t *address, *source;
     size_t removed_count; /**< If it exceeds REMOVED_CODES_MAX, the list of codes is incomplete. */
     uint64_t *removed_codes;
+    size_t word_count; /**< 1 for each value so far, but 2 for one that is a list by itself */
 };
+
+/** Adds a value to `word_count`. Returns false once the values are known to form a list. */
+static bool count_value(void *user, struct bzd_slice bytes) {
+    struct value_change *change = user;
+    const blitzdb_field *field = &change->index->fields[change->field].is;
+    struct bzd_slice word;
+    const bool is_list = field->kind == BLITZDB_FIELD_WORD && field->separator != 0 &&
+                         !(bzd_words_next(field, bytes, &(size_t){0}, &word) && word.size == bytes.size);
+    return (change->word_count += 1u + is_list) < 2;
+}
 
 static bool change_value(void *user, struct bzd_slice bytes) {
     const struct value_change *change = user;
+    (void)count_value(user, bytes);
     change_field(change->index, change->changes, change->field, bytes, change->address, change->source);
     return !change->changes->is_incomplete;
 }
@@ -255,6 +267,7 @@ static bool change_value(void *user, struct bzd_slice bytes) {
 static bool remove_value(void *user, struct bzd_slice bytes) {
     struct value_change *change = user;
     struct bzd_codes codes = {.bytes = bytes};
+    (void)count_value(change, bytes);
     for (; bzd_field_next(&change->index->fields[change->field], &codes); change->removed_count++) {
         change->removed_codes[change->removed_count % REMOVED_CODES_MAX] = codes.code;
         change_pair(change->index, change->changes, change->field,
@@ -275,16 +288,28 @@ static bool restore_value(void *user, struct bzd_slice bytes) {
     return (change->removed_count == count || change_value(change, bytes)) && change->removed_count > 0;
 }
 
-/** Counts a document that gains or loses a list. If a check fails, the count errs on the high side. */
-static void count_json_list(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned number,
-                            const uint8_t *before, const uint8_t *after) {
-    struct bzd_json_field *field = index->fields[number].json;
-    if (index->list_counts[number] == UINT8_MAX)
-        return;
-    const bool had = before != NULL && bzd_json_field_check_single(field, before) == BLITZDB_CANCELED;
-    const bool has = after != NULL && bzd_json_field_check_single(field, after) != BLITZDB_OK;
-    if (had != has)
-        count_list(index, changes, number, has);
+/**
+ * Updates the count of lists after an edit that has left some values unchanged. Only the start of a long
+ * array is searched. If no list is found there, the answer is unknown, and the count saturates.
+ */
+static void count_edited_list(struct value_change *change, const uint8_t *before, const uint8_t *after,
+                              struct bzd_json_common_ends ends) {
+    enum { SEARCHED_MAX = 64 };
+    struct bzd_index *index = change->index;
+    struct bzd_json_field *field = index->fields[change->field].json;
+    const size_t unchanged = ends.head + ends.tail;
+    const struct bzd_json_difference start = {.ends.tail =
+                                                  unchanged > SEARCHED_MAX ? unchanged - SEARCHED_MAX : 0};
+    change->word_count = 0;
+    const bool had =
+        bzd_json_field_each_value(field, before, &start, count_value, change) == BLITZDB_CANCELED;
+    change->word_count = 0;
+    const bool has = bzd_json_field_each_value(field, after, &start, count_value, change) != BLITZDB_OK;
+    if (start.ends.tail > 0 && !(had && has))
+        for (unsigned i = 0; i < UINT8_MAX; i++)
+            count_list(index, change->changes, change->field, true);
+    else if (had != has)
+        count_list(index, change->changes, change->field, has);
 }
 
 /**
@@ -300,13 +325,18 @@ static void update_json_field(struct bzd_index *index, struct bzd_pair_changes *
     blitzdb_status status = BLITZDB_OK;
     if (before == address)
         difference = bzd_json_field_compare(field, before, after);
-    if (difference.has_same_scope)
+    if (!difference.removes && !difference.adds)
         return;
-    count_json_list(index, changes, number, before, after);
+    const bool is_edit = bzd_json_difference_has_unchanged(&difference);
+    if (is_edit)
+        count_edited_list(&change, before, after, difference.ends);
+    change.word_count = 0;
     if (difference.removes)
         status = bzd_json_field_each_value(field, before, &difference, remove_value, &change);
     if (change.removed_count > REMOVED_CODES_MAX)
         difference = (struct bzd_json_difference){.adds = after != NULL};
+    const bool had_list = change.word_count > 1;
+    change.word_count = 0;
     change.address = address;
     change.source = after;
     if (status != BLITZDB_NO_MEMORY && bzd_json_difference_has_unchanged(&difference) &&
@@ -317,6 +347,8 @@ static void update_json_field(struct bzd_index *index, struct bzd_pair_changes *
         if (status == BLITZDB_TOO_LARGE)
             count_failure(index, changes, number);
     }
+    if (!is_edit && had_list != (change.word_count > 1))
+        count_list(index, changes, number, !had_list);
     if (status == BLITZDB_NO_MEMORY && changes == &index->all->pending)
         bzd_index_fail(index);
     else if (status == BLITZDB_NO_MEMORY)

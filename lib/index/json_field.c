@@ -2,7 +2,6 @@
 
 #include "base/alloc.h"
 #include "base/error.h"
-#include "index/words.h"
 #include "vector/component.h"
 #include "json/format.h"
 
@@ -22,8 +21,6 @@ static void split_path(struct bzd_json_field *field) {
     field->scope.is_definite = true;
     field->scope.allocated_terms = terms;
     field->scope.term_count = count;
-    /* A slice does not qualify, because a change in the middle of the array may shift the elements. */
-    field->is_elementwise = field->path.is_definite || terms[count].kind == BZD_JSON_TERM_WILDCARD;
     count += count < field->path.term_count;
     field->rest.allocated_terms = terms + count;
     field->rest.term_count = field->path.term_count - count;
@@ -223,31 +220,6 @@ blitzdb_status bzd_json_field_each_value(struct bzd_json_field *field, const uin
     return status;
 }
 
-/** Returns true for the first value, if it is a single word. `user` points to the field, or to NULL later. */
-static bool is_single(void *user, struct bzd_slice bytes) {
-    const blitzdb_field **unseen = user, *declared = *unseen;
-    struct bzd_slice word;
-    *unseen = NULL;
-    return declared != NULL &&
-           (declared->kind != BLITZDB_FIELD_WORD ||
-            (bzd_words_next(declared, bytes, &(size_t){0}, &word) && word.size == bytes.size));
-}
-
-blitzdb_status bzd_json_field_check_single(struct bzd_json_field *field, const uint8_t *entry) {
-    enum { SEARCHED_MAX = 64 };
-    const blitzdb_field *unseen = field->declared;
-    struct bzd_json_document document;
-    struct bzd_json_node scope;
-    bzd_json_document_init(&document, field->heap, entry);
-    if (field->is_elementwise) {
-        if (bzd_json_path_first(&field->scope, &document.root, &scope) != BLITZDB_OK)
-            return BLITZDB_OK;
-        if (scope.kind == BLITZDB_JSON_ARRAY && bzd_json_length(&scope) > SEARCHED_MAX)
-            return BLITZDB_CANCELED;
-    }
-    return bzd_json_field_each_value(field, entry, NULL, is_single, (void *)&unseen);
-}
-
 /** A walk over the vectors of a field. */
 struct vector_walk {
     const blitzdb_field *declared;
@@ -340,7 +312,11 @@ static bool has_same_scope(const struct bzd_json_field *field, const struct bzd_
         return had == has;
     if (bzd_json_is_unchanged(&documents[0].root, &nodes[0], &nodes[1], field->env, &ends))
         return true;
-    if (field->is_elementwise)
+    /*
+     * Unchanged elements cannot be skipped for a slice, because a change in the middle of the array may shift
+     * their positions.
+     */
+    if (field->path.is_definite || terms[field->scope.term_count].kind == BZD_JSON_TERM_WILDCARD)
         difference->ends = ends;
     /* If the path has more steps, it is cheaper to compare only the values that those steps find. */
     return !has_common_ends(difference) && field->rest.term_count == 0 &&
@@ -367,7 +343,7 @@ struct bzd_json_difference bzd_json_field_compare(struct bzd_json_field *field, 
     bzd_json_document_init(&documents[0], field->heap, before);
     bzd_json_document_init(&documents[1], field->heap, after);
     if (has_same_scope(field, documents, &difference))
-        return (struct bzd_json_difference){.has_same_scope = true};
+        return (struct bzd_json_difference){0};
     struct bzd_buffer old_values = {.env = field->env};
     struct value_walk old_walk = {field, collect_value, .known = &difference, .buffer = &old_values};
     struct value_walk new_walk = {field, compare_value, .known = &difference, .buffer = &old_values};

@@ -23,7 +23,6 @@ struct bzd_json_field {
     const blitzdb_field *declared;
     struct bzd_heap *heap;
     const blitzdb_env *env;
-    bool is_elementwise; /**< if `scope` matches an array, each element yields its values independently */
     bool takes_any_kind; /**< only a filter uses this field; its value is the path's first match */
 };
 
@@ -49,7 +48,6 @@ struct bzd_json_difference {
     size_t common; /**< the number of leading values, apart from `ends`, that are equal in both documents */
     bool removes;  /**< the old document may have more values after the common ones */
     bool adds;     /**< the new document may have more values after the common ones */
-    bool has_same_scope; /**< the field's `scope` matches equal JSON in both documents */
 };
 
 static inline bool bzd_json_difference_has_unchanged(const struct bzd_json_difference *difference) {
@@ -103,13 +101,6 @@ bool bzd_json_field_is_suitable(const struct bzd_json_field *field, const struct
  * read all values.
  */
 bool bzd_json_field_has_wrong_type(const struct bzd_json_field *field, const uint8_t *entry);
-
-/**
- * Returns OK if a document has at most one value in the field, and that value is not a list of words. Returns
- * CANCELED if it has several, or if they would have to be searched in a long array. It can also return
- * NO_MEMORY or TOO_LARGE. The result is the same for two documents with `has_same_scope`.
- */
-blitzdb_status bzd_json_field_check_single(struct bzd_json_field *field, const uint8_t *entry);
 
 /** Compares the values of two documents, either of which may be NULL. */
 struct bzd_json_difference bzd_json_field_compare(struct bzd_json_field *field, const uint8_t *before,

@@ -68,23 +68,19 @@ static void put_json(const char *key, const char *path, const char *json) {
     OK(blitzdb_json_set(db, key, strlen(key), path, json, strlen(json), NULL));
 }
 
-/** Each document is a list at first: of words, of strings, or too long to be searched. */
+/** One document stops being a list through an edit, and another is deleted. */
 Test(list_counts, removed_json_lists_cost_nothing) {
     const blitzdb_field field = {"tag", BLITZDB_FIELD_WORD, .source = "$.tag", .separator = ','};
     const blitzdb_index index = {
         sizeof index, "i", BLITZDB_TYPE_JSON, BLITZDB_INDEX_REPLACE, .fields = &field, .field_count = 1};
-    char key[16], json[256];
+    char key[16], json[32];
     OK(blitzdb_index_create(db, &index, NULL));
     for (unsigned i = 0; i < KEYS; i++) {
         (void)sprintf(key, "j%03u", i);
         (void)sprintf(json, "{\"tag\":\"%03u\"}", i);
         put_json(key, NULL, json);
     }
-    char *end = stpcpy(json, "[\"0\"");
-    for (unsigned i = 0; i < 70; i++)
-        end = stpcpy(end, ",0");
-    (void)stpcpy(end, "]");
-    const char *const lists[] = {"\"0,z\"", "[\"0\",\"z\"]", json};
+    const char *const lists[] = {"\"0,z\"", "[\"0\",\"z\"]"};
 
     for (size_t i = 0; i < LENGTH(lists); i++) {
         put_json("j001", "$.tag", lists[i]);
