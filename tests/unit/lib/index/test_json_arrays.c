@@ -212,7 +212,8 @@ static void describe_texts(char *text_out) {
     (void)sprintf(text_out, " %llu", (unsigned long long)info.entries);
 }
 
-/* The frequency of "often" passes its limit in both directions, and "both" and "w7" appear in a second field.
+/* The frequency of "often" passes its limit in both directions while that of "also" stays capped. The words
+ * "both" and "w7" appear in a second field.
  */
 Test(json_arrays, edited_texts_are_ranked_as_in_a_new_index) {
     const blitzdb_field texts[] = {fields[2], {"other", BLITZDB_FIELD_TEXT, .source = "$.items[*].other"}};
@@ -226,12 +227,14 @@ Test(json_arrays, edited_texts_are_ranked_as_in_a_new_index) {
     update(BLITZDB_JSON_APPEND, "$.items", 0, "{\"other\":\"both w7\"}");
     for (int round = 0; round < 4; round++) {
         for (int i = 0; i < 100; i++)
-            if (round >= 2)
+            if (round == 2)
+                set("$.items[%d].text", i * 17, "\"also also\"");
+            else if (round == 3)
                 update(BLITZDB_JSON_POP, "$.items", (99 - i) * 17, NULL);
             else
                 update(BLITZDB_JSON_INSERT, "$.items", i * 17,
                        i % 40 == 0 ? "{\"text\":\"rare both\",\"other\":\"w7\"}"
-                                   : "{\"text\":\"often often\"}");
+                                   : "{\"text\":\"often often also also\"}");
         describe_texts(updated);
         OK(blitzdb_index_create(db, &index, NULL));
         describe_texts(rebuilt);
