@@ -78,10 +78,8 @@ blitzdb_status blitzdb_bitmap_get(blitzdb *db, const void *key, size_t key_size,
 
 static bool read_range(const blitzdb_bitmap_range *given, blitzdb_bitmap_range *range_out) {
     *range_out = (blitzdb_bitmap_range){.flags = given == NULL ? BLITZDB_BITMAP_OPEN_END : 0};
-    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *given))
+    if (!bzd_struct_copy(range_out, given, sizeof *given))
         return false;
-    if (given != NULL)
-        memcpy(range_out, given, given->struct_size);
     if ((range_out->flags & BLITZDB_BITMAP_OPEN_END) != 0)
         range_out->last = -1;
     return range_out->flags <= (BLITZDB_BITMAP_IN_BITS | BLITZDB_BITMAP_OPEN_END);

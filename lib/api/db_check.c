@@ -39,11 +39,8 @@ static blitzdb_status begin(struct inspection *inspection, const char *path,
                             const blitzdb_check_options *options, const blitzdb_check_result *result) {
     memset(inspection, 0, sizeof *inspection);
     struct bzd_check *check = &inspection->check;
-    if (options != NULL) {
-        if (!bzd_struct_size_is_known(options->struct_size, sizeof *options))
-            return bzd_error_struct_size(error_of(options), "options", options->struct_size, sizeof *options);
-        memcpy(&check->options, options, options->struct_size);
-    }
+    if (!bzd_struct_copy(&check->options, options, sizeof *options))
+        return bzd_error_struct_size(error_of(options), "options", options->struct_size, sizeof *options);
     if (result != NULL && !bzd_struct_size_is_known(result->struct_size, sizeof *result))
         return invalid(inspection, "the result has a struct_size this library does not know");
     if (!path_fits(path))

@@ -403,10 +403,8 @@ static blitzdb_status combine(void *user, size_t count, blitzdb *const sources[]
 }
 
 static bool read_options(const blitzdb_combine_options *given, blitzdb_combine_options *options) {
-    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *options))
+    if (!bzd_struct_copy(options, given, sizeof *options))
         return false;
-    if (given != NULL)
-        memcpy(options, given, given->struct_size);
     if (options->type == BLITZDB_TYPE_NONE)
         options->type = BLITZDB_TYPE_SET;
     return options->kind <= BLITZDB_DIFFERENCE && options->aggregate <= BLITZDB_AGGREGATE_COUNT &&

@@ -66,10 +66,8 @@ static blitzdb_status walk_through(struct bzd_walk *walk, const struct request *
 static blitzdb_status serve(const struct request *request, const blitzdb_history_options *given) {
     blitzdb_history_options options = {0};
     blitzdb_env env;
-    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof options))
+    if (!bzd_struct_copy(&options, given, sizeof options))
         return BLITZDB_INVALID;
-    if (given != NULL)
-        memcpy(&options, given, given->struct_size);
     bzd_error_clear(options.error);
     if (!is_path(request->path) || request->first == NULL || request->last == NULL ||
         (request->out_path != NULL && !is_path(request->out_path)) ||

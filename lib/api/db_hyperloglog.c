@@ -82,10 +82,8 @@ static blitzdb_status run_write(const struct bzd_call *call, blitzdb *inside) {
 static blitzdb_status submit(struct bzd_call *call, blitzdb *db, blitzdb_status (*change)(struct hll_write *),
                              const blitzdb_hyperloglog_options *given) {
     blitzdb_hyperloglog_options options = {0};
-    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof options))
+    if (!bzd_struct_copy(&options, given, sizeof options))
         return BLITZDB_INVALID;
-    if (given != NULL)
-        memcpy(&options, given, given->struct_size);
     const struct hll_write_arguments arguments = {
         change, options.sparse_size_max != 0 ? options.sparse_size_max : HLL_SPARSE_SIZE_DEFAULT};
     call->run = run_write;

@@ -102,9 +102,8 @@ blitzdb_status blitzdb_index_create(blitzdb *db, const blitzdb_index *index, bli
     blitzdb_status status = index != NULL ? bzd_enter(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return bzd_error_complete(error, status);
-    if (!bzd_struct_size_is_known(index->struct_size, sizeof given))
+    if (!bzd_struct_copy(&given, index, sizeof given))
         return bzd_error_struct_size(error, "blitzdb_index", index->struct_size, sizeof given);
-    memcpy(&given, index, index->struct_size);
     status = bzd_declaration_check(&given, error);
     if (status == BLITZDB_OK)
         status = check_language(db, given.language, error);

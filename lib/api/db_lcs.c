@@ -41,11 +41,8 @@ blitzdb_status blitzdb_lcs(blitzdb *db, const void *first, size_t first_size, co
                            size_t second_size, const blitzdb_lcs_options *options,
                            blitzdb_status statuses_out[], blitzdb_lcs_result **result_out) {
     blitzdb_lcs_options own = {0};
-    if (result_out == NULL ||
-        (options != NULL && !bzd_struct_size_is_known(options->struct_size, sizeof own)))
+    if (result_out == NULL || !bzd_struct_copy(&own, options, sizeof own))
         return BLITZDB_INVALID;
-    if (options != NULL)
-        memcpy(&own, options, options->struct_size);
     struct lcs_strings strings = {.db = db, .work_max = own.work_max != 0 ? own.work_max : 1 << 27};
     const void *const keys[] = {first, second};
     const size_t key_sizes[] = {first_size, second_size};

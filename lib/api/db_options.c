@@ -22,12 +22,9 @@ enum {
 /** Copies what the caller knows of the structure; the rest is zero, which means default. */
 static blitzdb_status copy_options(const blitzdb_options *given, blitzdb_options *options) {
     memset(options, 0, sizeof *options);
-    if (given == NULL)
-        return BLITZDB_OK;
-    if (!bzd_struct_size_is_known(given->struct_size, sizeof *options))
+    if (!bzd_struct_copy(options, given, sizeof *options))
         return bzd_error_struct_size(bzd_options_error(given), "options", given->struct_size,
                                      sizeof *options);
-    memcpy(options, given, given->struct_size);
     return BLITZDB_OK;
 }
 

@@ -21,10 +21,8 @@ blitzdb_status blitzdb_order_set(blitzdb *db, uint32_t mode) {
 
 blitzdb_status bzd_key_range_read(const blitzdb_key_range *given, blitzdb_key_range *range_out) {
     blitzdb_key_range *range = memset(range_out, 0, sizeof *range);
-    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *range))
+    if (!bzd_struct_copy(range, given, sizeof *range))
         return BLITZDB_INVALID;
-    if (given != NULL)
-        memmove(range, given, given->struct_size); /* gcc compiles memcpy() to a slow instruction. */
     range->struct_size = sizeof *range;
     if (range->limit == 0)
         range->limit = SIZE_MAX;

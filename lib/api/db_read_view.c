@@ -31,10 +31,8 @@ struct blitzdb_read_view {
 /* -- Opening and closing ----------------------------------------------------------------------------- */
 
 static bool read_options(const blitzdb_read_view_options *given, blitzdb_read_view_options *options) {
-    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *options))
+    if (!bzd_struct_copy(options, given, sizeof *options))
         return false;
-    if (given != NULL)
-        memcpy(options, given, given->struct_size);
     return options->flags <= BLITZDB_READ_VIEW_ONE_PASS && options->reserved == 0;
 }
 

@@ -189,11 +189,8 @@ static blitzdb_status pack_steps(struct scanning *scanning, uint64_t *cursor, si
 static blitzdb_status scan_options_read(const blitzdb_scan_options *given, blitzdb_scan_options *options) {
     enum { DEFAULT_COUNT = 1000 };
     *options = (blitzdb_scan_options)BLITZDB_SCAN_OPTIONS_INIT;
-    if (given != NULL) {
-        if (!bzd_struct_size_is_known(given->struct_size, sizeof *options))
-            return BLITZDB_INVALID;
-        memcpy(options, given, given->struct_size);
-    }
+    if (!bzd_struct_copy(options, given, sizeof *options))
+        return BLITZDB_INVALID;
     if (options->count == 0)
         options->count = DEFAULT_COUNT;
     bool is_valid = (options->flags & ~(BLITZDB_SCAN_KEYS_ONLY | BLITZDB_SCAN_STRINGS_ONLY)) == 0 &&

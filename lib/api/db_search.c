@@ -36,10 +36,8 @@ static bool has_valid_lists(const blitzdb_search_options *options) {
 /** Copies the options, fills in the defaults and checks them. */
 static blitzdb_status read_options(const blitzdb_search_options *given, blitzdb_search_options *options,
                                    blitzdb_error *error) {
-    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *options))
+    if (!bzd_struct_copy(options, given, sizeof *options))
         return bzd_error_struct_size(error, "options of the query", given->struct_size, sizeof *options);
-    if (given != NULL)
-        memcpy(options, given, given->struct_size);
     if (options->error_offset_out != NULL)
         *options->error_offset_out = 0;
     if (options->dialect == 0)
@@ -80,9 +78,8 @@ static blitzdb_status parse_by_name(blitzdb *db, const char *name, struct parse_
 
 static blitzdb_status parse_by_declaration(const blitzdb_index *given, const struct parse_call *call) {
     blitzdb_index index = {0};
-    if (!bzd_struct_size_is_known(given->struct_size, sizeof index))
+    if (!bzd_struct_copy(&index, given, sizeof index))
         return bzd_error_struct_size(call->source.error, "blitzdb_index", given->struct_size, sizeof index);
-    memcpy(&index, given, given->struct_size);
     blitzdb_status status = bzd_declaration_check(&index, call->source.error);
     return status == BLITZDB_OK ? bzd_query_parse(&call->source, &index, call->search_out) : status;
 }

@@ -3,6 +3,7 @@
  * if one of them lacks the consumer group.
  */
 #include "api/key_list.h"
+#include "base/struct_size.h"
 #include "collections/reading.h"
 #include "streams/rows.h"
 #include "write/spot.h"
@@ -197,8 +198,7 @@ blitzdb_status blitzdb_stream_read(blitzdb *db, size_t cursor_count, blitzdb_str
     blitzdb_status status = bzd_enter_any(db);
     if (status != BLITZDB_OK)
         return status;
-    if (cursor_count == 0 || cursors == NULL ||
-        !bzd_stream_take_struct(options, &call.options, sizeof call.options))
+    if (cursor_count == 0 || cursors == NULL || !bzd_struct_copy(&call.options, options, sizeof call.options))
         return BLITZDB_INVALID;
     status = check_options(&call.options);
     for (size_t i = 0; i < cursor_count && status == BLITZDB_OK; i++)

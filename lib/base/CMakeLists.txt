@@ -14,5 +14,6 @@ target_sources(
             elementary.c
             glob.c
             slot.c
+            struct_size.c
             error.c
             logger.c)

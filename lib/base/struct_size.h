@@ -16,6 +16,12 @@ static inline bool bzd_struct_size_is_known(size_t given, size_t ours) {
 }
 
 /**
+ * Copies the caller's structure `given`, whose first member is its size, over the defaults in `ours`. `given`
+ * may be NULL. Returns false, and copies nothing, if its size is not known.
+ */
+bool bzd_struct_copy(void *ours, const void *given, size_t our_size);
+
+/**
  * Returns true if a caller's structure has the member that ends at offset `end`. This also works for a
  * structure that is refused because its size is zero or comes from a newer header. If the size is implausibly
  * large, the members are taken to be uninitialized too.

@@ -62,10 +62,8 @@ static blitzdb_status dump_key(struct dump_job *job, blitzdb *db, const void *ke
 }
 
 static bool read_options(const blitzdb_dump_options *given, blitzdb_dump_options *options) {
-    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *options))
+    if (!bzd_struct_copy(options, given, sizeof *options))
         return false;
-    if (given != NULL)
-        memcpy(options, given, given->struct_size);
     if (options->stream_version == 0)
         options->stream_version = BLITZDB_RDB_REDIS_8_8;
     return options->flags < 2 * BLITZDB_DUMP_WITHOUT_ENTRIES && options->replayed_ms >= 0 &&

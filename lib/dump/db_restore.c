@@ -162,10 +162,8 @@ static blitzdb_status add_to_batch(const struct restore_job *job, struct bzd_sli
 }
 
 static blitzdb_status read_options(const blitzdb_restore_options *given, blitzdb_restore_options *options) {
-    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *options))
+    if (!bzd_struct_copy(options, given, sizeof *options))
         return BLITZDB_INVALID;
-    if (given != NULL)
-        memcpy(options, given, given->struct_size);
     options->struct_size = sizeof *options;
     if (options->ttl_ms < 0 || (options->ttl_ms != 0 && options->expire_at_ms != 0))
         return BLITZDB_INVALID;

@@ -30,9 +30,8 @@ struct geo_search {
 };
 
 static blitzdb_status read_query(const blitzdb_geo_query *given, blitzdb_geo_query *query) {
-    if (given == NULL || !bzd_struct_size_is_known(given->struct_size, sizeof *query))
+    if (given == NULL || !bzd_struct_copy(query, given, sizeof *query))
         return BLITZDB_INVALID;
-    memcpy(query, given, given->struct_size);
     const blitzdb_geo_math *math = query->math;
     const bool takes_any = (query->flags & BLITZDB_GEO_ANY) != 0;
     if (query->flags >= 2 * BLITZDB_GEO_STORE_DISTANCE || (query->flags & GEO_ORDERS) == GEO_ORDERS ||

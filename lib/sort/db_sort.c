@@ -392,10 +392,8 @@ static blitzdb_status add_to_batch(blitzdb *db, const blitzdb_key *key, const bl
  */
 static blitzdb_status read_options(const blitzdb_sort_options *given, blitzdb_sort_options *options) {
     static const blitzdb_element itself = {.data = "#", .size = 1};
-    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *options))
+    if (!bzd_struct_copy(options, given, sizeof *options))
         return BLITZDB_INVALID;
-    if (given != NULL)
-        memcpy(options, given, given->struct_size);
     options->struct_size = sizeof *options;
     if (options->flags >= 2 * BLITZDB_SORT_REPEATABLE || !bzd_size_is_valid(options->get, options->get_count))
         return BLITZDB_INVALID;

@@ -2,6 +2,7 @@
  * The calls of stream_group.h that deliver entries to a consumer. They work even at the memory limit, so that
  * a queue can drain.
  */
+#include "base/struct_size.h"
 #include "streams/stream_update.h"
 
 /** The state of one call that delivers entries to a consumer. */
@@ -271,7 +272,7 @@ static blitzdb_status deliver_or_claim(blitzdb *db, const void *key, size_t key_
     struct bzd_buffer shown = {0};
     struct bzd_stream_operation operation = {
         .run = is_claim ? run_claim : run_deliver, .needs_group = true, .delivery = {0}};
-    if (reader == NULL || !bzd_stream_take_struct(delivery, &operation.delivery, sizeof operation.delivery) ||
+    if (reader == NULL || !bzd_struct_copy(&operation.delivery, delivery, sizeof operation.delivery) ||
         (operation.delivery.flags & ~(unsigned)(is_claim ? OF_CLAIM : OF_DELIVERY)) != 0)
         return BLITZDB_INVALID;
     operation.flags = operation.delivery.flags;

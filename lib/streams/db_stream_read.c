@@ -1,4 +1,5 @@
 /** The reading calls of stream.h and stream_group.h. */
+#include "base/struct_size.h"
 #include "collections/reading.h"
 #include "streams/rows.h"
 #include "write/spot.h"
@@ -22,7 +23,7 @@ static blitzdb_status end(struct bzd_reading *reading, blitzdb_status status) {
 /** Copies a caller's span and fills in the defaults. Returns false if it is not valid. */
 static bool take_span(const blitzdb_stream_span *given, blitzdb_stream_span *span_out) {
     *span_out = (blitzdb_stream_span){0};
-    if (!bzd_stream_take_struct(given, span_out, sizeof *span_out))
+    if (!bzd_struct_copy(span_out, given, sizeof *span_out))
         return false;
     if ((span_out->flags & BLITZDB_STREAM_UP_TO) == 0)
         span_out->max = BZD_ID_MAX;

@@ -1,5 +1,6 @@
 /** The calls of stream.h and stream_group.h that remove entries, or acknowledge them. */
 #include "streams/db_stream_remove.h"
+#include "base/struct_size.h"
 
 enum {
     HOW_MANY = BLITZDB_STREAM_MAX_LENGTH | BLITZDB_STREAM_MIN_ID,
@@ -115,7 +116,7 @@ static bool release(struct bzd_stream_update *update, blitzdb_stream_id id) {
 /* -- Trimming ---------------------------------------------------------------------------------------- */
 
 bool bzd_stream_take_options(const blitzdb_stream_options *given, struct bzd_stream_operation *operation) {
-    if (!bzd_stream_take_struct(given, &operation->options, sizeof operation->options))
+    if (!bzd_struct_copy(&operation->options, given, sizeof operation->options))
         return false;
     const unsigned flags = operation->flags = operation->options.flags;
     return flags < 2 * BLITZDB_STREAM_ONLY_ACKED && !has_both(flags, HOW_MANY) &&

@@ -22,7 +22,6 @@
 #ifndef BZD_ROWS_H
 #define BZD_ROWS_H
 
-#include "base/struct_size.h"
 #include "types/type_stream.h"
 #include "types/value.h"
 
@@ -73,18 +72,6 @@ static inline bool bzd_id_advance(blitzdb_stream_id *id) {
 static inline bool bzd_pending_is_idle(const struct bzd_stream_pending *pending, int64_t min_idle_ms,
                                        int64_t now_ms) {
     return min_idle_ms <= 0 || pending->consumer == 0 || pending->delivered_ms <= now_ms - min_idle_ms;
-}
-
-/**
- * Copies the caller's structure `given`, whose first member is its size, into the zeroed structure `ours`.
- * `given` may be NULL. Returns false if its size is not supported.
- */
-static inline bool bzd_stream_take_struct(const void *given, void *ours, size_t size) {
-    if (given != NULL && !bzd_struct_size_is_known(*(const size_t *)given, size))
-        return false;
-    if (given != NULL)
-        memcpy(ours, given, *(const size_t *)given);
-    return true;
 }
 
 /* These functions build the names of rows. */

@@ -117,10 +117,8 @@ blitzdb_status bzd_wait_run(struct bzd_operation *operation, const blitzdb_wait 
     const blitzdb *db = operation->db;
     struct bzd_core *core = db->core;
     blitzdb_wait options = {0};
-    if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof options))
+    if (!bzd_struct_copy(&options, given, sizeof options))
         return BLITZDB_INVALID;
-    if (given != NULL)
-        memcpy(&options, given, given->struct_size);
     if (options.flags > BLITZDB_WAIT_INTERRUPTIBLE || options.reserved != 0)
         return BLITZDB_INVALID;
     if (bzd_cancel_token_is_canceled(options.token))
