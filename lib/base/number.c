@@ -1,11 +1,11 @@
 #include "base/number.h"
 
-#include <locale.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "base/invariant.h"
+#include "base/real.h"
 
 static bool is_digit(char c) {
     return c >= '0' && c <= '9';
@@ -84,15 +84,10 @@ static bool is_decimal(const char *text, size_t size) {
 }
 
 bool bzd_parse_double(struct bzd_slice text, double *number_out) {
-    /* Redis's limit on the text of a floating point number. */
-    char copy[5 * 1024];
-    if (text.size == 0 || text.size >= sizeof copy || !is_decimal(text.data, text.size))
+    double number;
+    if (text.size == 0 || text.size > BZD_REAL_TEXT_MAX || !is_decimal(text.data, text.size))
         return false;
-    memcpy(copy, text.data, text.size);
-    copy[text.size] = '\0';
-
-    /* The C locale is a constant of the C library: naming it takes no memory and cannot fail. */
-    const double number = strtod_l(copy, NULL, newlocale(LC_ALL_MASK, "C", (locale_t)0));
+    (void)bzd_parse_leading_real(text, &number);
     if (!isfinite(number))
         return false;
     *number_out = number;

@@ -29,25 +29,32 @@ static bool parse_short(const char *text, size_t size, double *number_out) {
     return true;
 }
 
-static bool parse_long(struct bzd_slice text, bool is_score, double *number_out) {
-    char copy[5 * 1024]; /* Redis's limit on the text of a floating point number */
-    if (text.size >= sizeof copy)
-        return false;
-    if (text.size > 0)
-        memcpy(copy, text.data, text.size);
-    copy[text.size] = '\0';
-    char *end = NULL;
-    /* The C locale is a constant, so nothing is allocated. */
+size_t bzd_parse_leading_real(struct bzd_slice text, double *number_out) {
+    char copy[BZD_REAL_TEXT_MAX + 1], *end;
+    const size_t size = text.size < BZD_REAL_TEXT_MAX ? text.size : BZD_REAL_TEXT_MAX;
+    if (size > 0)
+        memcpy(copy, text.data, size);
+    copy[size] = '\0';
+    /* The C locale is a constant of the C library, so newlocale() allocates nothing and cannot fail. */
     const locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
     errno = 0;
-    const double number = strtod_l(copy, &end, c_locale);
+    *number_out = strtod_l(copy, &end, c_locale);
+    return (size_t)(end - copy);
+}
+
+static bool parse_long(struct bzd_slice text, bool is_score, double *number_out) {
+    const char *bytes = text.data;
+    if (text.size > BZD_REAL_TEXT_MAX)
+        return false;
+    const size_t used = bzd_parse_leading_real(text, number_out);
     const bool is_out_of_range = errno == ERANGE;
-    *number_out = number;
+    const double number = *number_out;
     if (isnan(number))
         return false;
     if (!is_score)
-        return *end == '\0' && !is_out_of_range;
-    return copy[0] > ' ' && end == copy + text.size && !(is_out_of_range && (isinf(number) || number == 0));
+        return (used == text.size || bytes[used] == '\0') && !is_out_of_range;
+    return used > 0 && used == text.size && bytes[0] > ' ' &&
+           !(is_out_of_range && (isinf(number) || number == 0));
 }
 
 bool bzd_parse_score(struct bzd_slice text, double *number_out) {

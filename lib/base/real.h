@@ -3,12 +3,20 @@
  * @brief Parses doubles as Redis does where it calls strtod(): hexadecimal numbers and infinities are
  * accepted.
  *
- * Neither function accepts NaN or depends on the locale.
+ * No function depends on the locale. A score or a weight cannot be NaN.
  */
 #ifndef BZD_REAL_H
 #define BZD_REAL_H
 
 #include "base/bytes.h"
+
+enum { BZD_REAL_TEXT_MAX = 5 * 1024 - 1 }; /**< Redis's limit on the text of a floating point number */
+
+/**
+ * Calls strtod() on at most ::BZD_REAL_TEXT_MAX bytes of a text, and returns how many bytes it used. `errno`
+ * is then ERANGE if the number is out of range.
+ */
+size_t bzd_parse_leading_real(struct bzd_slice text, double *number_out);
 
 /**
  * Parses the score of a sorted set. The whole text must be the number, which must not overflow or underflow

@@ -4,11 +4,11 @@
  */
 #include "json/number_text.h"
 
-#include <locale.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "base/number.h"
+#include "base/real.h"
 
 __extension__ typedef unsigned __int128 wide;
 
@@ -127,16 +127,11 @@ static bool may_be_in_number(const uint8_t *text, size_t at, size_t size) {
 
 __attribute__((noinline)) static size_t decode_leniently(struct bzd_slice text,
                                                          struct bzd_json_node *number_out) {
-    char copy[5 * 1024], *end;
     size_t size = 0;
-    while (size + 1 < sizeof copy && may_be_in_number(text.data, size, text.size))
+    while (size < BZD_REAL_TEXT_MAX && may_be_in_number(text.data, size, text.size))
         size++;
-    memcpy(copy, text.data, size);
-    copy[size] = '\0';
     number_out->kind = BLITZDB_JSON_DOUBLE;
-    /* The C locale is a constant, so nothing is allocated. */
-    number_out->real = strtod_l(copy, &end, newlocale(LC_ALL_MASK, "C", (locale_t)0));
-    return (size_t)(end - copy);
+    return bzd_parse_leading_real(bzd_slice_of(text.data, size), &number_out->real);
 }
 
 size_t bzd_json_number_text_decode(struct bzd_slice text, bool is_lenient, struct bzd_json_node *number_out) {

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/number.h"
+#include "base/real.h"
 
 static struct bzd_token item(struct bzd_reader *reader) {
     bzd_reader_accept(reader, ",");
@@ -53,9 +54,10 @@ void bzd_operand_tags(struct bzd_reader *reader, const blitzdb_field *field) {
 
 static double real(struct bzd_reader *reader, struct bzd_token text) {
     double number = 0;
-    if (!bzd_token_parse_real(text, &number))
-        bzd_reader_fail_near(reader, "Syntax error", text, "a number");
-    return number;
+    if (bzd_parse_score(bzd_slice_of(text.data, text.size), &number))
+        return number;
+    bzd_reader_fail_near(reader, "Syntax error", text, "a number");
+    return 0;
 }
 
 static bool parse_unsigned(struct bzd_token text, int64_t *bits_out) {

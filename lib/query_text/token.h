@@ -44,7 +44,4 @@ static inline bool bzd_token_is(struct bzd_token token, const char *words) {
     return bzd_token_is_in(token, bzd_token_of(words));
 }
 
-/** Reads a whole token as strtod() does, including `inf`. It refuses NaN, overflow and underflow to 0. */
-bool bzd_token_parse_real(struct bzd_token token, double *number_out);
-
 #endif
