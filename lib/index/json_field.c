@@ -342,7 +342,8 @@ struct bzd_json_difference bzd_json_field_compare(struct bzd_json_field *field, 
         return difference;
     bzd_json_document_init(&documents[0], field->heap, before);
     bzd_json_document_init(&documents[1], field->heap, after);
-    if (has_same_scope(field, documents, &difference))
+    if (documents[0].value.trees->root == documents[1].value.trees->root ||
+        has_same_scope(field, documents, &difference))
         return (struct bzd_json_difference){0};
     struct bzd_buffer old_values = {.env = field->env};
     struct value_walk old_walk = {field, collect_value, .known = &difference, .buffer = &old_values};

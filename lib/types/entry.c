@@ -17,6 +17,18 @@ static bool has_anchor(const struct bzd_entry *entry) {
     return (entry->collection | entry->dictionary) != 0 || entry->blob != NULL;
 }
 
+/** Returns true if the entry has padding in place of an expiry; see entry.h. */
+static bool is_padded(const struct bzd_entry *entry) {
+    return entry->collection == BLITZDB_TYPE_JSON && entry->dictionary == 0 && entry->expire_at_ms == 0;
+}
+
+static size_t padding_size(const uint8_t *block) {
+    return bzd_entry_has_anchor(block) && block[1] == BLITZDB_TYPE_JSON &&
+                   (block[0] & BZD_ENTRY_HAS_EXPIRY) == 0
+               ? BZD_ENTRY_EXPIRY_SIZE
+               : 0;
+}
+
 /** The narrowest class that holds both sizes. */
 static unsigned width_class(const struct bzd_entry *entry) {
     if (entry->key.size > UINT8_MAX)
@@ -51,7 +63,7 @@ size_t bzd_entry_size(const struct bzd_entry *entry) {
     if (has_small_header(entry))
         return BZD_ENTRY_SMALL_HEADER + entry->key.size + entry->value.size;
     size_t header = 1u + has_anchor(entry) + width_sizes[width_class(entry)];
-    if (entry->expire_at_ms != 0)
+    if (entry->expire_at_ms != 0 || is_padded(entry))
         header += BZD_ENTRY_EXPIRY_SIZE;
     if (entry->keyspace >= BZD_ENTRY_KEYSPACE_MASK)
         header += BZD_ENTRY_KEYSPACE_SIZE;
@@ -84,6 +96,8 @@ void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry) {
     if (entry->expire_at_ms != 0)
         to = put_number(to, (uint64_t)entry->expire_at_ms, BZD_ENTRY_EXPIRY_SIZE);
     to = put_bytes(put_bytes(to, entry->key), stored_value(entry));
+    if (is_padded(entry))
+        to = put_number(to, 0, BZD_ENTRY_EXPIRY_SIZE);
     if (entry->keyspace >= BZD_ENTRY_KEYSPACE_MASK)
         put_number(to, entry->keyspace, BZD_ENTRY_KEYSPACE_SIZE);
 }
@@ -125,7 +139,7 @@ void bzd_entry_decode_general(const uint8_t *block, struct bzd_entry *entry_out)
     entry_out->value = bzd_slice_of(at + key_size, value_size);
     entry_out->blob = NULL;
     if (bzd_entry_trailer_size(block) > 0)
-        entry_out->keyspace = bzd_load_u16(at + key_size + value_size);
+        entry_out->keyspace = bzd_load_u16(at + key_size + value_size + padding_size(block));
     if (bzd_entry_has_anchor(block) && block[1] == BLITZDB_TYPE_STRING) {
         memcpy(&entry_out->blob, at + key_size, sizeof(void *));
         entry_out->value = bzd_string_blob_value(entry_out->blob);
@@ -147,7 +161,8 @@ struct bzd_slice bzd_entry_key(const uint8_t *block) {
 size_t bzd_entry_block_size_general(const uint8_t *block) {
     size_t key_size, value_size;
     const uint8_t *key = load_key(block, &key_size, &value_size);
-    return (size_t)(key - block) + key_size + value_size + bzd_entry_trailer_size(block);
+    return (size_t)(key - block) + key_size + value_size + padding_size(block) +
+           bzd_entry_trailer_size(block);
 }
 
 /** Returns where the entry of a large string has the address of its blob. */

@@ -252,3 +252,23 @@ Test(json_arrays, a_second_value_far_from_the_first_counts_the_document_once) {
 
     cr_assert_str_eq(keys_where(between("member", 0, 10)), "a");
 }
+
+static void declare_one(blitzdb_field field) {
+    const blitzdb_index index = {
+        sizeof index, "i", BLITZDB_TYPE_JSON, BLITZDB_INDEX_REPLACE, .fields = &field, .field_count = 1};
+    OK(blitzdb_index_create(db, &index, NULL));
+    read_count = 0;
+}
+
+Test(json_arrays, a_change_of_the_expiry_reads_no_elements) {
+    const blitzdb_field descent = {"member", BLITZDB_FIELD_NUMBER, .source = "$..n"};
+    for (int i = 0; i < 2; i++) {
+        declare_one(i == 0 ? fields[0] : descent);
+
+        OK(blitzdb_expire(db, "a", 1, 1000000));
+        OK(blitzdb_persist(db, "a", 1));
+
+        cr_assert_lt(read_count, FEW_READS);
+        cr_assert_str_eq(keys_where(between("member", 7, 7)), "a");
+    }
+}
