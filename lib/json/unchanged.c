@@ -4,8 +4,8 @@
 #include "json/traversal.h"
 
 enum {
-    CHILDREN_MAX = 64, /* A search for a run looks at this many children of each container. */
-    STEPS_MAX = 4096,  /* the values and changed rows that all searches together may read */
+    FIRST_WIDTH = 64, /* A search for a run begins with this many children of each container. */
+    STEPS_MIN = 4096, /* All searches may read this many values and rows, plus the length of the value. */
 };
 
 struct run_search {
@@ -13,14 +13,16 @@ struct run_search {
     uint64_t array_run; /**< the run of the value if that is an array, and otherwise 0 */
     uint64_t last_run;  /**< No row of the old version refers to a later run. */
     uint64_t run;       /**< the run that was searched last */
-    int steps_left;
+    int64_t steps_left;
+    size_t width;                     /**< the number of children of each container that are searched */
+    bool has_skipped;                 /**< a container has more children than that */
     struct bzd_json_common_ends ends; /**< `head` is SIZE_MAX until a changed element has been found. */
 };
 
 /**
  * Returns true if `node` or a descendant refers to `search->run`. The value that is being checked is skipped.
  */
-static bool is_elsewhere(struct run_search *search, const struct bzd_json_node *node) {
+static bool refers_to_run(struct run_search *search, const struct bzd_json_node *node) {
     struct bzd_json_children children;
     struct bzd_json_node child;
     if (--search->steps_left < 0 || node->data == search->value->data)
@@ -28,10 +30,29 @@ static bool is_elsewhere(struct run_search *search, const struct bzd_json_node *
     if (bzd_json_has_run(node) && node->run == search->run)
         return true;
     bzd_json_children_init(&children, node, 0);
-    for (unsigned i = 0; i < CHILDREN_MAX && bzd_json_next(&children, NULL, &child); i++)
-        if (is_elsewhere(search, &child))
+    for (size_t i = 0; search->steps_left > 0 && bzd_json_next(&children, NULL, &child); i++) {
+        if (i == search->width) {
+            search->has_skipped = true;
+            break;
+        }
+        if (refers_to_run(search, &child))
             return true;
+    }
     return false;
+}
+
+/**
+ * Returns true if `search->run` is found outside the value. The search is repeated with a growing width, so
+ * that one long container cannot use up the steps before the starts of the others have been searched.
+ */
+static bool is_elsewhere(struct run_search *search) {
+    for (search->width = FIRST_WIDTH;; search->width *= 4) {
+        search->has_skipped = false;
+        if (refers_to_run(search, search->root))
+            return true;
+        if (!search->has_skipped)
+            return false;
+    }
 }
 
 /** The rows of one version that lie between two ranges of shared pages. */
@@ -69,7 +90,7 @@ static bool misses_value(struct run_search *search, const struct row_gap *gap) {
         if (is_element)
             exclude_element(&search->ends, gap, rank);
         search->run = run;
-        if (--search->steps_left < 0 || (!is_known && !is_elsewhere(search, search->root)))
+        if (--search->steps_left < 0 || (!is_known && !is_elsewhere(search)))
             return false;
     }
     return true;
@@ -113,7 +134,7 @@ bool bzd_json_is_unchanged(const struct bzd_json_node *old_root, const struct bz
                                 .value = before,
                                 .array_run = before->kind == BLITZDB_JSON_ARRAY ? before->run : 0,
                                 .last_run = run_at(before->tree, end.old_rank - 1),
-                                .steps_left = STEPS_MAX,
+                                .steps_left = STEPS_MIN + (int64_t)bzd_json_length(before),
                                 .ends = {SIZE_MAX, SIZE_MAX}};
     struct row_gap gaps[2] = {{.tree = before->tree}, {.tree = after->tree}};
     for (struct row_gap *gap = gaps; gap < gaps + 2; gap++) {

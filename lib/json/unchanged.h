@@ -18,8 +18,8 @@ struct bzd_json_common_ends {
 
 /**
  * Returns true if `before`, a value in the document `old_root`, is known to equal `after`. False means only
- * that the values have to be compared. The result is false for small values, if a changed run belongs to a
- * late child of a long container, after large edits, and if memory runs out.
+ * that the values have to be compared. The result is false for small values, if finding a changed run would
+ * take more steps than the value has children, after large edits, and if memory runs out.
  *
  * If the value is an array of which only some elements have to be compared, the function returns false and
  * sets `ends_out`. Otherwise it leaves `ends_out` alone.

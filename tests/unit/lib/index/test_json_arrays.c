@@ -272,3 +272,12 @@ Test(json_arrays, a_change_of_the_expiry_reads_no_elements) {
         cr_assert_str_eq(keys_where(between("member", 7, 7)), "a");
     }
 }
+
+Test(json_arrays, a_late_large_element_of_another_array_is_not_mistaken_for_the_indexed_one) {
+    insert(100, 1, true);
+    declare_one(fields[1]);
+
+    set("$.items[%d].other", 100, "true");
+
+    cr_assert_lt(read_count, COUNT);
+}
