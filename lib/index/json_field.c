@@ -144,11 +144,11 @@ static blitzdb_status visit_if_suitable(void *user, const struct bzd_json_node *
 }
 
 /**
- * Visits only the values in the changed part of an array. The array is the one that the leading steps of the
- * field's path (`scope`) select. `walk->known->ends` says how many elements at its start and at its end are
- * equal in the old and the new document, and those elements are skipped.
+ * Visits only the values in the changed part of the array or object that the leading steps of the
+ * field's path (`scope`) select. `walk->known->ends` says how many children at its start and at its end are
+ * equal in the old and the new document, and those children are skipped.
  */
-static blitzdb_status walk_changed_elements(struct value_walk *walk,
+static blitzdb_status walk_changed_children(struct value_walk *walk,
                                             const struct bzd_json_document *document) {
     struct bzd_json_field *field = walk->field;
     const struct bzd_json_common_ends ends = walk->known->ends;
@@ -171,7 +171,7 @@ static bool has_common_ends(const struct bzd_json_difference *difference) {
 
 static blitzdb_status walk_values(struct value_walk *walk, const struct bzd_json_document *document) {
     if (has_common_ends(walk->known))
-        return walk_changed_elements(walk, document);
+        return walk_changed_children(walk, document);
     return each_element(&walk->field->path, &document->root, visit_if_suitable, walk);
 }
 
@@ -294,7 +294,7 @@ bool bzd_json_field_vector(struct bzd_json_field *field, const uint8_t *entry, v
 
 /**
  * Returns true if the field's `scope` selects equal JSON in both documents, so that the field is unchanged.
- * Otherwise it may store in `difference` how many elements at each end of an array are unchanged. The
+ * Otherwise it may store in `difference` how many children at each end of a container are unchanged. The
  * shortcut is valid only if names, indexes, slices and wildcards alone follow the scope. A filter can read
  * the root, and a recursive descent or a union can exceed a work limit that depends on the whole document.
  */
@@ -314,12 +314,13 @@ static bool has_same_scope(const struct bzd_json_field *field, const struct bzd_
         return true;
     /*
      * Unchanged elements cannot be skipped for a slice, because a change in the middle of the array may shift
-     * their positions.
+     * their positions. A definite path does not select the members of an object.
      */
-    if (field->path.is_definite || terms[field->scope.term_count].kind == BZD_JSON_TERM_WILDCARD)
+    const bool is_object = nodes[0].kind == BLITZDB_JSON_OBJECT;
+    if (field->path.is_definite ? !is_object : terms[field->scope.term_count].kind == BZD_JSON_TERM_WILDCARD)
         difference->ends = ends;
-    /* If the path has more steps, it is cheaper to compare only the values that those steps find. */
-    return !has_common_ends(difference) && field->rest.term_count == 0 &&
+    /* For an object, or if the path has more steps, it is cheaper to compare only the field's values. */
+    return !has_common_ends(difference) && !is_object && field->rest.term_count == 0 &&
            bzd_json_equal(&nodes[0], &nodes[1]);
 }
 

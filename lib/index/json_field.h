@@ -41,8 +41,8 @@ struct bzd_json_document {
 /** How the values of a field differ between two documents. */
 struct bzd_json_difference {
     /**
-     * If the field's `scope` matches an array, this counts the elements at its start and at its end that are
-     * equal in both documents. Their values are skipped.
+     * If the field's `scope` matches a container, this counts the children at its start and at its end that
+     * are equal in both documents. Their values are skipped.
      */
     struct bzd_json_common_ends ends;
     size_t common; /**< the number of leading values, apart from `ends`, that are equal in both documents */

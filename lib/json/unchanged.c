@@ -10,13 +10,13 @@ enum {
 
 struct run_search {
     const struct bzd_json_node *root, *value;
-    uint64_t array_run; /**< the run of the value if that is an array, and otherwise 0 */
-    uint64_t last_run;  /**< No row of the old version refers to a later run. */
-    uint64_t run;       /**< the run that was searched last */
+    uint64_t own_run;  /**< the run of the value if that is an array or an object, and otherwise 0 */
+    uint64_t last_run; /**< No row of the old version refers to a later run. */
+    uint64_t run;      /**< the run that was searched last */
     int64_t steps_left;
     size_t width;                     /**< the number of children of each container that are searched */
     bool has_skipped;                 /**< a container has more children than that */
-    struct bzd_json_common_ends ends; /**< `head` is SIZE_MAX until a changed element has been found. */
+    struct bzd_json_common_ends ends; /**< `head` is SIZE_MAX until a changed child has been found. */
 };
 
 /**
@@ -59,7 +59,7 @@ static bool is_elsewhere(struct run_search *search) {
 struct row_gap {
     const struct bzd_tree *tree;
     uint64_t begin, end;
-    uint64_t elements_begin, elements_end; /**< the ranks of the array's elements in this version */
+    uint64_t children_begin, children_end; /**< the ranks of the value's children in this version */
 };
 
 /** Returns the run of a row. The name index of an object counts as a part of the object's run. */
@@ -69,26 +69,26 @@ static uint64_t run_at(const struct bzd_tree *tree, uint64_t rank) {
     return row.run & ~(uint64_t)1;
 }
 
-/** Shortens the common ends of the array, so that they exclude the element at a rank of a gap. */
-static void exclude_element(struct bzd_json_common_ends *ends, const struct row_gap *gap, uint64_t rank) {
-    const uint64_t before = rank - gap->elements_begin, after = gap->elements_end - 1 - rank;
+/** Shortens the common ends of the value, so that they exclude the child at a rank of a gap. */
+static void exclude_child(struct bzd_json_common_ends *ends, const struct row_gap *gap, uint64_t rank) {
+    const uint64_t before = rank - gap->children_begin, after = gap->children_end - 1 - rank;
     ends->head = before < ends->head ? before : ends->head;
     ends->tail = after < ends->tail ? after : ends->tail;
 }
 
 /**
- * Returns true if it can prove that no row of a gap belongs to the runs of the value, apart from the elements
- * of an array. Run 0 holds the root, so it is never one of the value's runs.
+ * Returns true if it can prove that no row of a gap belongs to the runs of the value, apart from the rows of
+ * its own children. Run 0 holds the root, so it is never one of the value's runs.
  */
 static bool misses_value(struct run_search *search, const struct row_gap *gap) {
     for (uint64_t rank = gap->begin; rank < gap->end; rank++) {
         const uint64_t run = run_at(gap->tree, rank);
         if (run > search->last_run)
             break;
-        const bool is_element = run == search->array_run && run != 0;
-        const bool is_known = run == search->run || run == 0 || is_element;
-        if (is_element)
-            exclude_element(&search->ends, gap, rank);
+        const bool is_own = run == search->own_run && run != 0;
+        const bool is_known = run == search->run || run == 0 || is_own;
+        if (is_own && rank >= gap->children_begin && rank < gap->children_end)
+            exclude_child(&search->ends, gap, rank);
         search->run = run;
         if (--search->steps_left < 0 || (!is_known && !is_elsewhere(search)))
             return false;
@@ -132,14 +132,14 @@ bool bzd_json_is_unchanged(const struct bzd_json_node *old_root, const struct bz
                                        (uint32_t)bzd_tree_count(heap, after->tree->root), .count = 0};
     struct run_search search = {.root = old_root,
                                 .value = before,
-                                .array_run = before->kind == BLITZDB_JSON_ARRAY ? before->run : 0,
+                                .own_run = bzd_json_is_container(before) ? before->run : 0,
                                 .last_run = run_at(before->tree, end.old_rank - 1),
                                 .steps_left = STEPS_MIN + (int64_t)bzd_json_length(before),
                                 .ends = {SIZE_MAX, SIZE_MAX}};
     struct row_gap gaps[2] = {{.tree = before->tree}, {.tree = after->tree}};
     for (struct row_gap *gap = gaps; gap < gaps + 2; gap++) {
-        gap->elements_begin = bzd_json_rank(gap->tree, search.array_run, BZD_JSON_ELEMENT);
-        gap->elements_end = bzd_json_rank(gap->tree, search.array_run, BZD_JSON_ELEMENT + 1);
+        gap->children_begin = bzd_json_rank(gap->tree, search.own_run, BZD_JSON_ELEMENT);
+        gap->children_end = bzd_json_rank(gap->tree, search.own_run + 1, 0);
     }
     struct bzd_buffer shared_runs = {.env = env};
     bool is_unchanged = bzd_shared_runs_find(before->tree, after->tree, &shared_runs) == BLITZDB_OK &&

@@ -11,7 +11,7 @@
 
 #include "json/node.h"
 
-/** The numbers of elements at the start and at the end of an array that are the same in both versions. */
+/** The numbers of children at the start and at the end of a container that are the same in both versions. */
 struct bzd_json_common_ends {
     size_t head, tail;
 };
@@ -21,7 +21,7 @@ struct bzd_json_common_ends {
  * that the values have to be compared. The result is false for small values, if finding a changed run would
  * take more steps than the value has children, after large edits, and if memory runs out.
  *
- * If the value is an array of which only some elements have to be compared, the function returns false and
+ * If the value is a container of which only some children have to be compared, the function returns false and
  * sets `ends_out`. Otherwise it leaves `ends_out` alone.
  */
 bool bzd_json_is_unchanged(const struct bzd_json_node *old_root, const struct bzd_json_node *before,

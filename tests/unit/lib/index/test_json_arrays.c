@@ -281,3 +281,34 @@ Test(json_arrays, a_late_large_element_of_another_array_is_not_mistaken_for_the_
 
     cr_assert_lt(read_count, COUNT);
 }
+
+static void set_word(int member, int word) {
+    char json[16];
+    (void)sprintf(json, "\"w%d\"", word);
+    set("$.o.m%d", member, json);
+}
+
+Test(json_arrays, an_edit_of_a_large_object_reads_only_the_changed_member) {
+    update(BLITZDB_JSON_SET, "$.o", 0, "{}");
+    for (int i = 0; i < COUNT; i++)
+        set_word(i, i);
+    declare_one((blitzdb_field){"text", BLITZDB_FIELD_TEXT, .source = "$.o.*"});
+
+    set_word(1000, 3000);
+    set_word(COUNT, 3001);
+    update(BLITZDB_JSON_DELETE, "$.o.m500", 0, NULL);
+
+    cr_assert_lt(read_count, COUNT / 2);
+    for (int i = 0; i < 3002; i++) {
+        char word[16];
+        (void)sprintf(word, "w%d", i);
+        cr_assert_str_eq(keys_with("text", word),
+                         i >= 3000 || (i < COUNT && i != 500 && i != 1000) ? "a" : "");
+    }
+
+    /* The members of an object are not values of a path that ends at the object. */
+    declare_one((blitzdb_field){"text", BLITZDB_FIELD_TEXT, .source = "$.o"});
+    set_word(1500, 3002);
+    cr_assert_lt(read_count, FEW_READS);
+    cr_assert_str_eq(keys_with("text", "w3002"), "");
+}
