@@ -191,7 +191,7 @@ static void count_failure(struct bzd_index *index, struct bzd_pair_changes *chan
 }
 
 /**
- * Updates `list_counts` and `list_fields` for an added or removed list. That
+ * Updates `list_counts` and `list_fields` for an added or removed list (see bzd_index::list_counts). That
  * needs the exclusive lock, so for a parallel write this only marks the plan as incomplete.
  */
 static void count_list(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field, bool adds) {
@@ -290,7 +290,8 @@ static bool restore_value(void *user, struct bzd_slice bytes) {
 
 /**
  * Updates the count of lists after an edit that has left some values unchanged. Only the start of a long
- * array is searched. If no list is found there, the answer is unknown, and the count saturates.
+ * array is searched. The count is an upper bound, so if the search is cut short without finding a list, the
+ * old version is taken to have none and the new version to have one.
  */
 static void count_edited_list(struct value_change *change, const uint8_t *before, const uint8_t *after,
                               struct bzd_json_common_ends ends) {
@@ -304,11 +305,9 @@ static void count_edited_list(struct value_change *change, const uint8_t *before
     const bool had =
         bzd_json_field_each_value(field, before, &start, count_value, change) == BLITZDB_CANCELED;
     change->word_count = 0;
-    const bool has = bzd_json_field_each_value(field, after, &start, count_value, change) != BLITZDB_OK;
-    if (start.ends.tail > 0 && !(had && has))
-        for (unsigned i = 0; i < UINT8_MAX; i++)
-            count_list(index, change->changes, change->field, true);
-    else if (had != has)
+    const bool has = start.ends.tail > 0 ||
+                     bzd_json_field_each_value(field, after, &start, count_value, change) != BLITZDB_OK;
+    if (had != has)
         count_list(index, change->changes, change->field, has);
 }
 

@@ -53,7 +53,9 @@ bool bzd_execution_fail(struct bzd_execution *execution, blitzdb_status status, 
 /** Allocates a zeroed array from the arena. Returns NULL if the query has failed. */
 void *bzd_execution_alloc(struct bzd_execution *execution, size_t count, size_t size);
 
-/** Allocates a zeroed array of `capacity` items, and copies `count` items to its start. It can return NULL.
+/**
+ * Allocates a zeroed array of `capacity` items from the arena, and copies `count` items to its start. Returns
+ * NULL if the query has failed.
  */
 void *bzd_execution_grow(struct bzd_execution *execution, const void *items, size_t count, size_t capacity,
                          size_t size);
