@@ -112,9 +112,8 @@ static blitzdb_status check_keys(const struct bzd_core *core, const blitzdb_key 
 static blitzdb_status check_options(const struct bzd_core *core, const blitzdb_section_options *given,
                                     blitzdb_section_options *out) {
     *out = (blitzdb_section_options)BLITZDB_SECTION_OPTIONS_INIT;
-    if (given == NULL || !bzd_struct_size_is_known(given->struct_size, sizeof *out))
+    if (given == NULL || !bzd_struct_copy(out, given, sizeof *out))
         return BLITZDB_INVALID;
-    memcpy(out, given, given->struct_size);
     if (out->kind > BLITZDB_SECTION_REPLAYS || (out->key_count > 0 && out->keys == NULL) ||
         (out->watch_count > 0 && out->watches == NULL))
         return BLITZDB_INVALID;

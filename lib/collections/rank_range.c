@@ -8,9 +8,8 @@ blitzdb_status bzd_range_read(const blitzdb_range *given, blitzdb_range *range_o
     *range_out = (blitzdb_range)BLITZDB_RANGE_INIT;
     if (given == NULL)
         return BLITZDB_OK;
-    if (!bzd_struct_size_is_known(given->struct_size, sizeof *range_out))
+    if (!bzd_struct_copy(range_out, given, sizeof *range_out))
         return BLITZDB_INVALID;
-    memcpy(range_out, given, given->struct_size);
     bool is_valid = range_out->kind <= BLITZDB_RANGE_BYTES &&
                     range_out->flags < 2 * BLITZDB_RANGE_WITHOUT_MAX && !isnan(range_out->min_score) &&
                     !isnan(range_out->max_score) && range_out->min_size <= BLITZDB_SIZE_MAX &&

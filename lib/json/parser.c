@@ -410,10 +410,7 @@ blitzdb_status blitzdb_json_parse(const char *text, size_t size, const blitzdb_j
                                   blitzdb_json_fn see, void *user, blitzdb_json_error *error_out) {
     const struct bzd_slice whole = bzd_slice_of(text, size);
     struct parser parser = {.see = see, .user = user};
-    const bool is_known = options == NULL || bzd_struct_size_is_known(options->struct_size, sizeof *options);
-    if (options != NULL && is_known)
-        memcpy(&parser.options, options, options->struct_size);
-    if (!is_known || (text == NULL && size > 0) ||
+    if (!bzd_struct_copy(&parser.options, options, sizeof *options) || (text == NULL && size > 0) ||
         parser.options.flags > (BLITZDB_JSON_ANY_BYTES | BLITZDB_JSON_ANY_NUMBERS) ||
         (see != NULL && parser.options.scratch == NULL && size > 0 && memchr(text, '\\', size) != NULL))
         return bzd_json_refuse(error_out, BLITZDB_JSON_NO_PROBLEM, whole, 0);
