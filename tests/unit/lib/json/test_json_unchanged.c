@@ -101,6 +101,14 @@ Test(json_unchanged, finds_the_common_ends_of_an_array) {
     expect_ends("$.nested.array[7]", "2", 0, 0);
 }
 
+/* The rows of the name index change too, but they are not members. */
+Test(json_unchanged, finds_the_common_ends_of_an_object) {
+    (void)unchanged_after("$.object.k2000", NULL);
+    cr_assert(ends[1].head == 2000 && ends[1].tail == COUNT - 2001);
+    (void)unchanged_after("$.object.added", "1");
+    cr_assert(ends[1].head == COUNT - 1 && ends[1].tail == 0);
+}
+
 Test(json_unchanged, notices_a_change_in_a_run_below_the_value) {
     cr_assert_null(strchr(unchanged_after("$.array[3000].k9", "2"), 'a'));
     cr_assert_null(strchr(unchanged_after("$.nested.array[0]", "2"), 'n'));

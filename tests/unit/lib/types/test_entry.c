@@ -172,3 +172,17 @@ Test(entry, skips_the_type_byte) {
     cr_assert_eq(bzd_entry_block_size(block), sizeof block);
     cr_assert(bzd_entry_has_key(block, bzd_slice_of("k", 1)));
 }
+
+/* A large keyspace is stored after the padding. */
+Test(entry, a_json_document_has_the_same_size_without_an_expiry) {
+    struct bzd_entry entry = make_entry(3, 12, 1);
+    entry.collection = BLITZDB_TYPE_JSON;
+    entry.keyspace = 100;
+    const size_t size = bzd_entry_size(&entry);
+    assert_round_trip(&entry);
+
+    entry.expire_at_ms = 0;
+
+    cr_assert_eq(bzd_entry_size(&entry), size);
+    assert_round_trip(&entry);
+}
