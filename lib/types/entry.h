@@ -15,8 +15,8 @@
  *     ..      0..6  expiry, Unix time in milliseconds, 48 bits, only if bit 4 is set; one that does not fit
  *                   (BLITZDB_EXPIRE_MAX_MS) is refused where it comes in
  *     ..            key bytes, then value bytes
- *     ..      0..6  padding, only in an uncompressed JSON document without an expiry. The entry thus keeps
- * its size and address when it gains or loses an expiry, and its values need no reindexing.
+ *     ..      0..6  padding, only in an uncompressed JSON document without an expiry. The entry thus
+ *                   keeps its address when it gains or loses an expiry, and needs no reindexing.
  *     ..      0..2  keyspace, only if it is 15 or more; the flags then say 15
  *
  * A small entry has 3 bytes of header. All integers are little endian and unaligned. Nothing here allocates
