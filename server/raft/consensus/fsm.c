@@ -75,7 +75,10 @@ void bzs_fsm_step_down(struct bzs_member *member) {
 
 /* ---- Collecting finished work ---- */
 
-/** After a failure the role epoch ends, so that nobody reads the partly applied data. */
+/**
+ * Checks the status of work on the data. A failure ends the role epoch, so that no client reads partly
+ * applied data.
+ */
 static bool check_data(struct bzs_member *member, const char *doing, blitzdb_status status) {
     if (status != BLITZDB_OK)
         begin_role_epoch(member, BZS_ROLE_NONE);

@@ -32,8 +32,8 @@ void bzs_fsm_reload(struct bzs_member *member);
  */
 void bzs_fsm_copy_proposal(struct bzs_member *member);
 /**
- * Starts freeing the database's frame buffers, if large frames have paused. The member must have nothing to
- * propose or apply, and no ::BZS_WORK_DATA may be running.
+ * Starts freeing the database's frame buffers if no large frame has been handled for an election timeout. The
+ * member must have nothing to propose or apply, and no ::BZS_WORK_DATA may be running.
  */
 void bzs_fsm_trim_if_due(struct bzs_member *member);
 /** Handles the end of ::BZS_WORK_DATA. */

@@ -26,7 +26,8 @@
 #include "raft/consensus/upgrade.h"
 
 enum { SEGMENTS = 16, SEGMENT_BYTES_MIN = 1024, SEGMENT_BYTES_MAX = 16 << 20 };
-enum { WINDOW_BYTES_MIN = 512 << 10 }; /* The library can log one piece while another is being committed. */
+/* At this size, the library can log one piece of a large change while another is being committed. */
+enum { WINDOW_BYTES_MIN = 512 << 10 };
 
 /* ---- Opening ---- */
 

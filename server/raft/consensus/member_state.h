@@ -247,11 +247,14 @@ struct bzs_member {
     uint64_t leaders_commit_index; /**< Unlike `commit_index`, it can be beyond the end of this log. */
 
     /* These fields are used while the member is the elected leader. */
-    uint64_t barrier;    /**< The index of the no-op entry that begins its term, or 0 before there is one. */
+    /** The index of the no-op entry that begins the leader's term, or 0 before there is one. */
+    uint64_t barrier;
     int64_t transfer_ms; /**< The time at which the member started a leadership transfer, or 0. */
-    /** The index of the last configuration that it has appended in this term, or 0. */
+    /** The index of the last configuration that the leader has appended in this term, or 0. */
     uint64_t own_configuration_index;
-    /** A learner has caught up if it has this entry. It is set to the commit index once per election timeout.
+    /**
+     * A learner has caught up if it has the entry at this index. The leader sets the index to its commit
+     * index once per election timeout.
      */
     uint64_t catch_up_index;
     int64_t pipeline_ms;   /**< The time between pipelined proposals, or 0 if they are not pipelined. */

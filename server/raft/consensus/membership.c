@@ -146,8 +146,8 @@ bool bzs_membership_receive_as_empty(struct bzs_member *member, const struct bzs
 /* ---- On the leader ---- */
 
 /**
- * Returns true if any configuration had at least `count` voters. Members may have been removed since then, so
- * every configuration is checked. Before the first write, all configurations are still in the log.
+ * Returns true if any configuration in the log has at least `count` voters. The latest one is not enough,
+ * because voters may have been removed. Before the first write, all configurations are still in the log.
  */
 static bool has_had_voters(struct bzs_member *member, unsigned count) {
     const uint64_t first = bzs_raft_log_first_index(member->log);
@@ -160,7 +160,10 @@ static bool has_had_voters(struct bzs_member *member, unsigned count) {
 
 void bzs_membership_await_founders(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
-    /* The first configuration lists only the founder. If the snapshot has it, the log has all later ones. */
+    /*
+     * Configuration 1 lists only the founder. If that is the snapshot's configuration, all later ones are
+     * still in the log.
+     */
     if (member->snapshot.metadata.configuration_index == 1 &&
         bzs_member_configuration(member)->servers[0].id == bzs_member_id(member) &&
         contact_at(setup, setup->address) < setup->contact_count && !has_had_voters(member, 2))

@@ -6,8 +6,9 @@
  * that arrive meanwhile are batched into the next frame and share its syncs. With distant followers they
  * would wait for two round trips, so the leader then pipelines several frames (thesis, section 10.2.2).
  *
- * A large change is logged in pieces, and other writes wait behind those that are uncommitted. So their size
- * is limited by a window, which grows only as far as is needed to fill a distant link.
+ * A large change is logged in pieces, and other writes must wait until the earlier pieces are committed. So a
+ * window limits the total size of the uncommitted pieces. The window grows only as far as is needed to use
+ * the bandwidth of a link with a long round-trip time.
  */
 #ifndef BLITZDB_SERVER_PROPOSE_H
 #define BLITZDB_SERVER_PROPOSE_H

@@ -117,7 +117,7 @@ struct bzs_raft_status {
     _Atomic int64_t fresh_until_ms;
     /** A follower's database once changes have been applied to it, or else NULL. */
     _Atomic(blitzdb *) follower_db;
-    /** On the leader: how many bytes a large change or an import may have uncommitted; see propose.h. */
+    /** On the leader: the limit for uncommitted bytes of a large change or slot import; see propose.h. */
     _Atomic uint32_t window_bytes;
     /** The highest position that WAIT has waited for. It is changed only under the mutex. */
     _Atomic uint64_t awaited_position;

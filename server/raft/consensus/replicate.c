@@ -160,7 +160,8 @@ bool bzs_replicate_request_chunk(struct bzs_member *member, const struct bzs_raf
     if (fetch->offset >= member->snapshot.size)
         return true;
     if (follower->fetched_index != fetch->index || follower->fetched_end != fetch->offset)
-        follower->fetched_offset = fetch->offset; /* The request does not continue those that are waiting. */
+        /* A request that does not directly follow the waiting requests replaces them. */
+        follower->fetched_offset = fetch->offset;
     follower->fetched_index = fetch->index;
     follower->fetched_end = fetch->offset + member->setup.chunk_bytes;
     return true;

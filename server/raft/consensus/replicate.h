@@ -20,10 +20,11 @@
 void bzs_replicate_append_entries(struct bzs_member *member, const struct raft_message *rpc);
 /**
  * Schedules the unacknowledged entries again, because the follower has rejected a message that was sent at
- * `sent_ms`. One lost message makes it reject all that follow, but only the first rejection counts.
+ * `sent_ms`. After one lost message the follower rejects all later ones, but only the first rejection causes
+ * a resend.
  */
 void bzs_replicate_resend(struct bzs_member *member, struct bzs_peer_state *follower, int64_t sent_ms);
-/** Notes a follower's request for a chunk of the snapshot. Returns false if it names another snapshot. */
+/** Records a follower's request for a snapshot chunk. Returns false if it is for another snapshot. */
 bool bzs_replicate_request_chunk(struct bzs_member *member, const struct bzs_raft_message *fetch);
 /** Handles the end of ::BZS_WORK_READ, and sends the snapshot chunk if one was read. */
 void bzs_replicate_collect(struct bzs_member *member);

@@ -8,7 +8,7 @@ enum {
     LATE_FACTOR = 4,
     /*
      * The leader logs a warning, and later transfers leadership, when consecutive late flushes add up to
-     * these durations. The first one also applies to the warning of a slow commit.
+     * these durations. It also warns of a commit that has waited for REPORT_HEARTBEATS.
      */
     REPORT_HEARTBEATS = 2 * BZS_ELECTION_HEARTBEATS,
     TRANSFER_HEARTBEATS = 6 * BZS_ELECTION_HEARTBEATS,
@@ -27,7 +27,10 @@ static bool is_late(struct bzs_member *member) {
            member->commit_index > bzs_raft_log_synced_index(member->log);
 }
 
-/** Pings keep a leader in place however slow its own link is, so the operator has to be told. */
+/**
+ * Warns that a commit is slow. Pings keep a leader elected however slow its link is, so only the operator can
+ * replace it.
+ */
 static void report_slow_commit(struct bzs_member *member) {
     if (bzs_member_may_warn(member))
         bzs_member_say(member, true,

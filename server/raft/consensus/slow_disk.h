@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Times the leader's commits and flushes. It warns of slow commits, and transfers leadership if the
- * leader's disk is much slower than its followers' disks.
+ * @brief Times the leader's commits and flushes. The leader warns of slow commits, and transfers leadership
+ * if its disk is much slower than its followers' disks.
  *
  * A flush is *late* if it takes at least a fifth of the election timeout, and at least four times as long as
  * the average commit that the followers completed meanwhile. Disks that are all slow make the commits slow

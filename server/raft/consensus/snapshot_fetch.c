@@ -9,7 +9,9 @@
 
 enum {
     WINDOW_CHUNKS = 8, /* At most this many chunks are in flight or wait for the disk. */
-    /* A fetch survives an outage of this length, because it would otherwise start again from the beginning.
+    /*
+     * A fetch is abandoned after this time without progress. The time is long, because a new fetch starts
+     * from the beginning.
      */
     ABANDON_HEARTBEATS = 60 * BZS_ELECTION_HEARTBEATS,
 };
@@ -27,13 +29,14 @@ static bool is_needed(const struct bzs_member *member, const struct bzs_raft_mes
 }
 
 /**
- * Requests chunks until the window is full. The last requests are beyond the end of the snapshot. They tell
- * the leader that the fetch still makes progress, so that it keeps its snapshot and continues its pings.
+ * Requests chunks until the window is full. The last requests are for offsets beyond the end of the snapshot.
+ * They show the leader that the fetch still makes progress, so that the leader keeps its snapshot and
+ * continues its pings.
  */
 static void request_chunks(struct bzs_member *member) {
     struct bzs_pending_snapshot *pending = &member->pending;
     const uint64_t chunk_bytes = member->setup.chunk_bytes;
-    /* A 0.1.1 leader sends no pings, and its heartbeats would wait behind a full window. */
+    /* A 0.1.1 leader sends no pings, and a full window of chunks would delay its heartbeats. */
     const unsigned chunks = (pending->install.flags & BZS_RAFT_UPGRADED) != 0 ? WINDOW_CHUNKS : 1;
     const uint64_t window_end = pending->received_end - pending->received.size + chunks * chunk_bytes;
     for (; pending->requested_end < window_end; pending->requested_end += chunk_bytes) {

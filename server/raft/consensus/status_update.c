@@ -30,7 +30,10 @@ static int64_t fresh_until_ms(struct bzs_member *member) {
                : 0;
 }
 
-/** On the leader: updates a follower. Its silence from before the election continues until it replies. */
+/**
+ * On the leader: updates a follower's entry in the view. Until the follower replies in this term, its last
+ * contact from before the election is kept.
+ */
 static void describe_follower(struct bzs_member *member, struct bzs_raft_peer *peer) {
     const struct bzs_peer_state *follower = bzs_member_peer(member, peer->id);
     peer->position = bzs_member_entry(member, bzs_member_match_index(member, peer->id)).position;
@@ -44,7 +47,10 @@ static void describe_follower(struct bzs_member *member, struct bzs_raft_peer *p
     peer->is_syncing = follower->is_syncing;
 }
 
-/** Updates a peer's position and silence. While there is no leader, the last known values are kept. */
+/**
+ * Updates a peer's position and the time since it was last heard. While there is no leader, the last known
+ * position and contact are kept.
+ */
 static void describe_progress(struct bzs_member *member, struct bzs_raft_peer *peer) {
     if (peer->id == bzs_member_id(member)) {
         peer->position = bzs_member_entry(member, bzs_libraft_last_stored(&member->raft)).position;
@@ -53,7 +59,7 @@ static void describe_progress(struct bzs_member *member, struct bzs_raft_peer *p
     } else if (bzs_member_is_elected(member)) {
         describe_follower(member, peer);
     } else if (member->view.leader_id != 0) {
-        /* Only the leader hears from other followers, so its last report holds until the next one. */
+        /* Only the leader hears from the other followers, so its last reported `silent_ms` is kept. */
         bool is_reported = peer->id != member->leader.id;
         peer->heard_ms = is_reported ? member->now_ms - peer->silent_ms : member->leader.heard_ms;
     }
