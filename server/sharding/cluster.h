@@ -34,8 +34,9 @@ void bzs_cluster_receive(struct bzs_cluster *cluster, struct bzs_slice message);
 bool bzs_cluster_submit(struct bzs_cluster *cluster, struct bzs_cluster_request *request);
 
 /**
- * Returns true if the topology has the real owners of the slots. After a start it gives all slots to this
- * shard until the slot map has been read. The function tries to read the map unless `is_in_section` is true.
+ * Returns true if the slot map has been read, so that the topology has the real owners of the slots. Until
+ * then, the topology gives all slots to this shard. The function tries to read the map unless `is_in_section`
+ * is true.
  */
 bool bzs_cluster_knows_slots(struct bzs_cluster *cluster, bool is_in_section);
 /**

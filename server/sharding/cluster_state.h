@@ -60,7 +60,7 @@ struct bzs_cluster {
     uint64_t announced_serial;
     unsigned announced_count;
 
-    /* Atomic values that are derived from the slot map and are written together with it. */
+    /* These atomic fields are derived from the slot map, and are written together with it. */
     _Atomic uint64_t role_epoch; /**< The role epoch in which the map was read, or 0 if reading it failed. */
     _Atomic uint64_t serial, loss_count;
     _Atomic bool is_sharded;
@@ -82,14 +82,14 @@ struct bzs_cluster {
     _Atomic uint64_t migrated_keys;
     _Atomic int64_t map_deadline_ms; /**< See bzs_cluster_map_deadline_ms(). It is 0 before the first call. */
 
-    /* Guarded by the mutex. It may be taken under locks of the library, and no lock is taken under it. */
+    /* `mutex` guards these fields. It may be taken under library locks, and no lock is taken under it. */
     pthread_mutex_t mutex;
     pthread_cond_t wakeup, request_done;
     bool is_woken;
     struct bzs_slot_map *map;
     struct bzs_key_set dirty_keys;
     uint64_t ticket; /**< The number that new tickets get; see router.h. */
-    /** The outstanding tickets with that number, and with earlier numbers. */
+    /** The numbers of outstanding tickets that have the current number, and an earlier one. */
     size_t new_tickets, old_tickets;
     struct bzs_link inbox;
     _Atomic size_t inbox_bytes;

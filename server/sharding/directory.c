@@ -85,7 +85,7 @@ void bzs_directory_greet(struct bzs_directory *directory, struct bzs_reply *mess
     pthread_mutex_unlock(&directory->mutex);
 }
 
-/** The caller holds the mutex. */
+/** Returns the entry for an address, or NULL. The caller holds the mutex. */
 static struct entry *find(const struct bzs_directory *directory, const char *address) {
     for (unsigned i = 0; i < directory->count; i++)
         if (strcmp(directory->entries[i]->announcement.address, address) == 0)
@@ -112,7 +112,7 @@ static struct entry *add(struct bzs_directory *directory) {
     return oldest;
 }
 
-/** Returns true if the member was unknown. */
+/** Stores an announcement. A relayed one never replaces an entry. Returns true if the member was unknown. */
 static bool store(struct bzs_directory *directory, const struct entry *received) {
     pthread_mutex_lock(&directory->mutex);
     struct entry *entry = find(directory, received->announcement.address);
@@ -175,7 +175,10 @@ bool bzs_directory_awaits(struct bzs_directory *directory, const char *address) 
 
 /* ---- Settings ---- */
 
-/** Collects the values of the setting that `difference` names. The caller holds the mutex. */
+/**
+ * Collects the members' values of the setting that `difference` names, and returns true if they differ. The
+ * caller holds the mutex.
+ */
 static bool differs(const struct bzs_directory *directory, const struct bzs_group_view *view,
                     struct bzs_difference *difference) {
     int64_t since_ms = bzs_clock_ms(CLOCK_MONOTONIC) - SILENT_TIMEOUTS * directory->config->group.election_ms;

@@ -27,7 +27,7 @@ typedef void bzs_users_describer(void *user, char text_out[BZS_ANNOUNCED_VALUE_S
 /** Creates a directory with this member's announcement. Returns NULL if memory ran out. */
 struct bzs_directory *bzs_directory_create(struct bzs_config *config, bzs_users_describer *describe_users,
                                            void *user);
-/** NULL is allowed. */
+/** Frees a directory, which may be NULL. */
 void bzs_directory_destroy(struct bzs_directory *directory);
 
 /** Renews this member's announcement from its settings, and appends it to a message. */

@@ -53,8 +53,8 @@ static void respond(struct bzs_leader *leader, const struct bzs_cluster_message 
 /* ---- Receiving ---- */
 
 /**
- * Raises the version of this shard's member list above the one that the sender knows. After a MEET, this
- * shard therefore replaces any other that has used its name.
+ * Raises the version of this shard's member list above the version in the received map, and commits the map.
+ * After a MEET, this shard therefore replaces any other shard that has used its name.
  */
 static bool reannounce(struct bzs_leader *leader) {
     struct bzs_slot_map *map = &leader->map;
@@ -182,8 +182,8 @@ static bool begins_sharding(const struct bzs_leader *leader) {
 static bool commit_first_sharded_map(struct bzs_leader *leader) {
     bool is_committed = false;
     /*
-     * The fence of a migration must stay in place. The first wait pauses nobody, so that clients do not stall
-     * behind a long command.
+     * The fence of a migration must stay in place. The call with BZS_FENCE_NONE waits for the running
+     * commands before any client is paused, so that a long command does not stall the clients.
      */
     if (leader->map.migration.stage == BZS_MIGRATION_NONE && bzs_leader_is_empty(leader, 1) &&
         bzs_leader_set_fence(leader, BZS_FENCE_NONE, all_slots)) {
@@ -277,8 +277,10 @@ static bool detect_failures(struct bzs_leader *leader, int64_t now_ms) {
     return true;
 }
 
-/** Detects failed shards and gossips. Silence counts only up to `handled_ms`, because later messages may be
- * unread. */
+/**
+ * Detects failed shards, and sends gossip if it is due. A shard's silence is measured only up to
+ * `handled_ms`, because later messages may still be in the inbox.
+ */
 static void send_gossip(struct bzs_leader *leader, int64_t handled_ms) {
     int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     if (leader->map.cluster_id == 0)
@@ -356,7 +358,7 @@ void bzs_gossip_forward_to_leader(struct bzs_cluster *cluster) {
 
 /* ---- Requests ---- */
 
-/** Repeats the unanswered requests after a BUSY response. */
+/** Repeats all requests in the window after a BUSY response. */
 static void resend_all(struct bzs_leader *leader, const char *address) {
     for (size_t i = 0; i < leader->window.count; i++) {
         leader->window.requests[i].sent_ms = bzs_clock_ms(CLOCK_MONOTONIC);
@@ -388,7 +390,8 @@ static bool await_oldest(struct bzs_leader *leader, const char *address) {
             resend_all(leader, address);
             sent_ms = now_ms;
             if (leader->request.kind == BZS_REQUEST_BEGIN)
-                began_ms = now_ms; /* The target may need any time to delete its orphaned keys. */
+                /* The timeout restarts, because the target may take long to delete its orphaned keys. */
+                began_ms = now_ms;
         } else if (now_ms - sent_ms >= interval_ms) {
             send_message(leader, address, &leader->request);
             sent_ms = now_ms;
@@ -420,7 +423,7 @@ static bool fail_requests(struct bzs_leader *leader) {
     return is_permanent ? bzs_leader_refuse(leader, error) : bzs_leader_fail(leader, error);
 }
 
-/** Waits until all requests are answered or, unless `needs_all` is true, until the window has room. */
+/** Waits for the responses to all requests or, if `needs_all` is false, only until the window has room. */
 static bool await_window(struct bzs_leader *leader, const char *address, bool needs_all) {
     while (is_request(&leader->request) && (needs_all || bzs_request_window_is_full(&leader->window)))
         if (!await_oldest(leader, address))

@@ -30,9 +30,9 @@ void bzs_gossip_announce(struct bzs_cluster *cluster);
 void bzs_gossip_tick(struct bzs_leader *leader);
 
 /**
- * Sends the next request of the attempt `leader->request.attempt` and repeats it until it is answered or
- * times out. Other messages are handled meanwhile. The address is read again for each send, so if it points
- * into the slot map, the request reaches a new leader of the other shard.
+ * Sends the next request of the attempt `leader->request.attempt`, and repeats it until a response arrives or
+ * the wait times out. Other messages are handled meanwhile. `address` is read again for each send. If it
+ * points into the slot map, the request therefore reaches a new leader of the other shard.
  */
 bool bzs_gossip_request(struct bzs_leader *leader, const char *address, enum bzs_cluster_message_kind kind,
                         struct bzs_slice body);
@@ -43,10 +43,10 @@ bool bzs_gossip_request(struct bzs_leader *leader, const char *address, enum bzs
  */
 bool bzs_gossip_send_batch(struct bzs_leader *leader, const char *address, struct bzs_rdb_payload batch);
 
-/** Waits until all requests have been answered. */
+/** Waits for the responses to all requests. */
 bool bzs_gossip_await_responses(struct bzs_leader *leader, const char *address);
 
-/** Discards the unanswered requests, and ignores their responses from now on. */
+/** Discards the requests that await responses, and ignores those responses from now on. */
 void bzs_gossip_cancel_requests(struct bzs_leader *leader);
 
 /** On a member that is not the leader, forwards MEET requests to the leader and drops all other messages. */

@@ -14,7 +14,7 @@
 struct bzs_key_name {
     struct bzs_node node;
     struct bzs_key_name *next;
-    void *value; /**< NULL at first. The owner of the set may use it freely. */
+    void *value; /**< The owner of the set may use this pointer freely. It is NULL at first. */
     size_t size;
     char data[];
 };
@@ -28,7 +28,7 @@ struct bzs_key_set {
 };
 
 void bzs_key_set_add(struct bzs_key_set *set, struct bzs_slice key);
-/** Returns NULL if the key is not in the set. */
+/** Returns the item for a key, or NULL if the key is not in the set. */
 struct bzs_key_name *bzs_key_set_find(const struct bzs_key_set *set, struct bzs_slice key);
 void bzs_key_set_clear(struct bzs_key_set *set);
 

@@ -18,7 +18,7 @@ struct bzs_large_key {
     int64_t expire_at_ms; /**< The key's expiry time when the reader last began to read it. */
 };
 
-/** Finds or adds a key. It may return ::BLITZDB_NO_MEMORY. */
+/** Finds the state of a key, or adds it with a new reader. Returns ::BLITZDB_NO_MEMORY if memory runs out. */
 blitzdb_status bzs_large_keys_get(struct bzs_key_set *keys, blitzdb *db, struct bzs_slice key,
                                   struct bzs_large_key **large_out);
 /** Releases the piece reader of a key, if it has one. The key stays in the set, with a NULL `value`. */

@@ -28,12 +28,14 @@ struct bzs_leader {
     bool is_permanent; /**< Another attempt would fail with the same error. */
     int64_t gossip_due_ms, warning_due_ms;
     int64_t last_contact_ms[BZS_SHARDS_MAX];
-    /** The last request sent. When all requests have succeeded or one has failed, `kind` becomes the kind of
-     * that response. */
+    /**
+     * The last request that was sent. Once all requests have succeeded or one has failed, `kind` is replaced
+     * by the kind of the last response.
+     */
     struct bzs_cluster_message request;
     struct bzs_request_window window;
     bool must_resend; /**< The response to the last request was BUSY. */
-    /** The shard that has answered the request. It is negative if that shard's map was not merged. */
+    /** The index of the shard that sent the response. It is negative if that shard's map was not merged. */
     int responder;
     char peer_error[BZS_CLUSTER_ERROR_SIZE]; /**< The error text of the response. */
     uint8_t peer_capabilities;               /**< The ::bzs_import_capabilities in the last OK response. */

@@ -15,7 +15,7 @@
  *     6. deletes the orphaned keys
  *
  * 1. After CLUSTER MOVE, the source commits the migration and an attempt number in its slot map. BEGIN
- *    carries its function libraries. The target answers BUSY until it has deleted any old orphaned keys.
+ *    carries its function libraries. The target replies BUSY until it has deleted any old orphaned keys.
  * 2. The source scans its keys, and sends those of the migrating slots in the format of DUMP. Meanwhile the
  *    router (router.h) marks each key that a client is about to write as dirty.
  * 3. The source sends the dirty keys again, until few remain or it reaches a limit of rounds.

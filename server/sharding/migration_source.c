@@ -16,8 +16,8 @@ enum {
     ATTEMPTS_MAX = 5,
     ROUNDS_MAX = 16, /* The most rounds of sending dirty keys. */
     /*
-     * The most tries to pause all slots for the cutover, which changes their owner. A large key can abort any
-     * try but the last.
+     * The most tries at the cutover, which pauses all migrating slots and changes their owner. A large key
+     * can abort any try but the last.
      */
     CUTOVERS_MAX = 4,
     LATER_ROUNDS_MAX = 4, /* The most rounds of sending dirty keys before each further try. */
@@ -64,7 +64,10 @@ static bool send_batch(struct source *source) {
     return bzs_gossip_send_batch(source->leader, target_address(source), batch);
 }
 
-/** Waits until the target has stored all keys so far, so that paused clients never wait for a backlog. */
+/**
+ * Sends the current batch and waits until the target has stored all batches. A later pause of the clients
+ * then does not include their transfer.
+ */
 static bool finish_round(struct source *source) {
     return send_batch(source) && bzs_gossip_await_responses(source->leader, target_address(source));
 }
@@ -292,7 +295,7 @@ static bool begin(struct source *source) {
 static bool commit_ownership(struct source *source) {
     struct bzs_slot_map *map = &source->leader->map;
     assert(source->batch.size == 0); /* Every key has been sent. */
-    /* This shard has learned of a newer owner, as it can after a disaster recovery. */
+    /* The slots may have another owner by now, for example after a disaster recovery. */
     if (!bzs_slot_map_owns(map, BZS_OWN_SHARD, source->migration.slots))
         return bzs_leader_refuse(source->leader, "the slots already belong to another group");
     bzs_slot_map_assign(map, source->migration.slots, source->migration.peer);

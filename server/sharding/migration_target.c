@@ -86,7 +86,7 @@ static bool check_no_key_lost(struct bzs_leader *leader) {
 
 struct key_import {
     struct bzs_migrated_key record;
-    blitzdb_value *collection; /**< NULL for a string */
+    blitzdb_value *collection; /**< The decoded collection, or NULL for a string. */
 };
 
 /** Decodes a collection before its key is locked, because that can take long. */
@@ -182,8 +182,9 @@ static bool begin(struct bzs_leader *leader, unsigned sender, const struct bzs_c
 }
 
 /**
- * Stores a batch. More batches follow a full one, so it may stay uncommitted like the pieces of a large
- * change. That is safe, because PREPARE commits all of them, and a new leader ends the import.
+ * Stores a batch of keys. A full batch is acknowledged while up to `window_bytes` of the log are uncommitted,
+ * because more batches usually follow. That is safe, because PREPARE waits for the commit of all batches, and
+ * a new role epoch ends an import that is not prepared.
  */
 static bool store(struct bzs_leader *leader, struct bzs_slice records) {
     assert(leader->map.migration.stage == BZS_MIGRATION_IMPORTING); /* Prepared keys never change. */

@@ -30,7 +30,7 @@ struct bzs_router_call {
     const struct bzs_slice *argv;
     size_t argc;
     unsigned keyspace;
-    /** Initially ::BZS_NO_SLOT. In a sharded cluster it becomes the slot of the keys seen so far. */
+    /** The caller sets this to ::BZS_NO_SLOT. In a sharded cluster it becomes the slot of the keys. */
     int slot;
     char *error;     /**< A buffer of ::BZS_ROUTER_ERROR_SIZE bytes. */
     bool speaks_tls; /**< The client uses TLS, so a redirection names the TLS port. */

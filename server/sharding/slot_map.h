@@ -35,7 +35,7 @@ struct bzs_shard {
     uint64_t name;
     uint64_t members_version;
     uint64_t id;
-    /** Set by CLUSTER FORGET and never cleared. It has no effect while the shard owns slots. */
+    /** CLUSTER FORGET sets this flag, and nothing clears it. It has no effect while the shard owns slots. */
     bool is_forgotten;
     /**
      * No recent message has come from this shard. Each shard decides this for itself; a merge does not copy
