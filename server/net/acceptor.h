@@ -10,17 +10,18 @@
 
 /** The listening sockets, and the loops that can take their connections. */
 struct bzs_acceptor {
-    /* Constant while the threads run */
+    /* These fields are constant while the threads run. */
     struct bzs_listener listener;
-    struct bzs_loop *loops; /**< an array of `loop_count` event loops */
+    struct bzs_loop *loops; /**< An array of `loop_count` event loops. */
     unsigned loop_count;
     /** The sockets on which SHUTDOWN arrives stay open until the process ends. Only main() sets this. */
     bool keeps_shutdown_sockets;
     bool balances; /**< Connections move between the loops as the load changes (balance.h). */
-    /* Atomic */
+    /* These fields are atomic. */
     _Atomic int64_t spreads_until_ms; /**< The load counts as high until this time. */
     _Atomic int64_t gathers_until_ms; /**< Until this time, even a high load stays on one thread. */
-    _Atomic int64_t stalled_until_ms; /**< Until this time, any load stays spread because of a stall. */
+    /** Until this time, the connections stay spread because a loop has stalled. */
+    _Atomic int64_t stalled_until_ms;
 };
 
 #endif

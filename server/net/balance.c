@@ -13,7 +13,10 @@ enum {
     SPREADING_LOAD = 70,
     LIGHT_LOAD = 35,
     GATHERING_DELAY_MS = 1000, /* The load must stay light for this long. */
-    /* An iteration that takes this long is a stall. It may happen again, and should not delay everybody. */
+    /*
+     * An iteration that takes this long is a *stall*. The connections are then spread, so that another stall
+     * does not delay all clients.
+     */
     STALL_MS = 50,
     GATHERING_DELAY_AFTER_STALL_MS = 10000,
     TRIAL_INTERVAL_MS = 5000, /* If spreading was slower, it is tried again after this time. */
@@ -136,7 +139,10 @@ static bool move_socket(struct bzs_loop *loop, struct bzs_loop *target, struct b
     return false;
 }
 
-/** Pushes must keep their order, so a client moves only while none is waiting in the old mailbox. */
+/**
+ * Moves the socket, and redirects the client's pushes to the target's mailbox. Pushes must keep their order,
+ * so a client moves only while none is waiting in the old mailbox.
+ */
 static bool move_with_pushes(struct bzs_loop *loop, struct bzs_loop *target,
                              struct bzs_connection *connection) {
     struct bzs_peer *peer = connection->session.peer;
@@ -156,8 +162,9 @@ static bool move_with_pushes(struct bzs_loop *loop, struct bzs_loop *target,
 }
 
 /**
- * Returns true if two workers have reviewed their sessions for the same role and slots (role_epoch.h). A
- * worker notes a role epoch only after its review, so that epoch must also be the current one.
+ * Returns true if both workers have updated their sessions for the current role epoch and for the same loss
+ * of slots (role_epoch.h). Equal epochs are not enough, because a worker records a new epoch only after that
+ * update.
  */
 static bool are_in_step(const struct bzs_worker *from, const struct bzs_worker *to) {
     const struct bzs_raft_status *status = from->server->raft_status;
@@ -167,8 +174,9 @@ static bool are_in_step(const struct bzs_worker *from, const struct bzs_worker *
 }
 
 /**
- * The target cannot free the connection while its `sessions_mutex` is held. A session that has missed a
- * change of the settings stays, because the target may have applied that change to its sessions already.
+ * Moves a session to the target loop, and returns true on success. The target cannot free the connection
+ * while its `sessions_mutex` is held. A session that has missed a change of the settings does not move,
+ * because the target may have applied that change to its sessions already.
  */
 static bool move_session(struct bzs_loop *loop, struct bzs_loop *target, struct bzs_connection *connection) {
     struct bzs_worker *from = &loop->worker, *to = &target->worker;

@@ -7,9 +7,9 @@
  * active, so idle connections cost nothing. A loop that is stalled by a slow command gets no connections.
  * A high load returns to one thread if several threads turn out to be slower (spread_trial.h).
  *
- * Connections are always spread, and never move, if the setting `threads` names a number. In a Raft group
- * only the leader gathers them. New connections of a member go to the least busy loop, because a connection
- * cannot move once it has a tunnel.
+ * Connections are always spread, and never move, if the setting `threads` names a number. In a Raft group,
+ * only the leader *gathers* connections, which means moving them to the first loop. New connections of a
+ * member go to the least busy loop, because a connection cannot move once it has a tunnel.
  */
 #ifndef BLITZDB_SERVER_BALANCE_H
 #define BLITZDB_SERVER_BALANCE_H
@@ -26,8 +26,9 @@ void bzs_balance_begin_iteration(struct bzs_loop *loop);
 void bzs_balance_end_iteration(struct bzs_loop *loop, int64_t now_ms);
 
 /**
- * Spreads a gathered connection before its input is read. On a former leader, that input could open a tunnel.
- * Returns true if another loop now owns the connection, and will get its events.
+ * Moves a gathered connection to another loop before its input is read, if the loop has stopped gathering. On
+ * a former leader, that input could open a tunnel, after which the connection cannot move. Returns true if
+ * another loop now owns the connection, and will get its events.
  */
 bool bzs_balance_before_serving(struct bzs_loop *loop, struct bzs_connection *connection);
 

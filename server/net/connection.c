@@ -110,8 +110,9 @@ static bool waits_for_tunnel(const struct bzs_connection *connection) {
 }
 
 /**
- * Returns true if the connection closes once the leader has answered its commands. It runs no more commands,
- * but it is still read, because the end of its input has to cancel a command that blocks on the leader.
+ * Returns true if the connection will close once the leader has replied to its commands. The connection runs
+ * no more commands. It is still read, because the end of its input has to cancel a command that blocks on the
+ * leader.
  */
 static bool closes_after_tunnel(const struct bzs_connection *connection) {
     return connection->session.has_tunnel && connection->tunnel->closes_at_pause;
@@ -134,14 +135,14 @@ bool bzs_connection_wants_input(const struct bzs_connection *connection) {
            !(bzs_connection_is_held(connection) && bzs_connection_is_paused(connection));
 }
 
-/** Returns true if a local command waits for the leader to answer earlier commands, which may be blocked. */
+/** Returns true if a local command awaits the leader's replies to earlier commands, which may be blocked. */
 static bool awaits_leaders_replies(const struct bzs_connection *connection) {
     return connection->session.has_tunnel && connection->tunnel->phase == BZS_TUNNEL_IS_PAUSING;
 }
 
 /**
- * Returns true if more input should be read during a search, because the end of the input cancels it. TCP
- * reports that end only after all earlier bytes. The limit is 16 MiB by default.
+ * Returns true if more input should be read while a search runs. The end of the input cancels the search, but
+ * TCP reports that end only after all earlier bytes. By default, up to 16 MiB are read ahead.
  */
 static bool reads_ahead_of_search(const struct bzs_connection *connection) {
     enum { INPUT_LIMIT_DIVISOR = 64 };
@@ -154,7 +155,7 @@ static bool reads_ahead_of_search(const struct bzs_connection *connection) {
 
 bool bzs_connection_has_backlog(const struct bzs_connection *connection) {
     enum { READ_AHEAD_SIZE = 256 * 1024 };
-    /* A client that does not take its replies may be waiting to send the rest of its pipeline. */
+    /* A client that does not read its replies may be waiting to send the rest of its pipeline. */
     if (bzs_input_size(&connection->input) < READ_AHEAD_SIZE || bzs_connection_sendable(connection) > 0 ||
         connection->stream.has_unsent)
         return false;

@@ -52,7 +52,7 @@ struct bzs_connection {
     struct bzs_link held;      /**< The link in the loop's list `held`. */
     struct bzs_tunnel *tunnel; /**< This end of the tunnel of a forwarded client, or NULL. */
     bool commands_left;        /**< `input` may hold a complete command, which can run without new input. */
-    bool paused_at_once;       /**< When its pipeline last ran, it had to stop after one command. */
+    bool paused_at_once;       /**< The last run of the pipeline stopped after one command. */
     /** The connection is on the first loop because the load was light (balance.h). */
     bool is_gathered;
     bool is_broken;   /**< See bzs_connection_note_reset(). */
@@ -122,27 +122,27 @@ void bzs_connection_discard_replies(struct bzs_connection *connection);
 
 /**
  * Notes that the client can receive no more replies, and closes the connection. A client that this member
- * forwards is only marked as broken, because its commands may still be waiting for the tunnel, whereas those
- * of a direct client would have run already. Its commands still run, and their replies are dropped.
+ * forwards is only marked as broken, so that its commands still run and their replies are dropped. Those
+ * commands may be waiting for the tunnel, whereas a direct client's would have run already.
  */
 void bzs_connection_note_reset(struct bzs_connection *connection);
 
 /**
- * Returns true while no further command may run, because too much output is held or unread, because the
- * session is waiting, or because its tunnel takes no more.
+ * Returns true while no further command may run. That is the case if too much output is held or unread, if
+ * the session is waiting, or if its tunnel accepts no more commands.
  */
 bool bzs_connection_is_paused(const struct bzs_connection *connection);
 
 /**
  * Returns true if the loop should read from the connection. The loop does not read from a paused connection
- * with held replies. It still reads from a client with many unread replies, up to its input limit, because it
- * may send a whole pipeline before it reads the first reply.
+ * with held replies. It does read from a client with many unread replies, up to the input limit, because that
+ * client may send a whole pipeline before it reads the first reply.
  */
 bool bzs_connection_wants_input(const struct bzs_connection *connection);
 
 /**
- * Returns true if the client sends commands faster than they run. The loop then stops reading until they have
- * caught up, so that the whole pipeline does not end up in memory.
+ * Returns true if the client sends commands faster than they run. The loop then stops reading until the
+ * buffered input has shrunk, so that the whole pipeline does not end up in memory.
  */
 bool bzs_connection_has_backlog(const struct bzs_connection *connection);
 

@@ -123,7 +123,7 @@ static size_t run_commands(struct bzs_connection *connection, struct bzs_resp_ba
             connection->commands_left = true;
             break;
         }
-        /* In a pipeline of commands that all wait, a whole batch would be parsed again for each of them. */
+        /* If every command of a pipeline waits, parsing a whole batch for each one would be wasted. */
         const bool expects_pause = commands == 0 && connection->paused_at_once;
         size_t taken = expects_pause ? 0 : run_batch(connection, batch, data + used, size - used, &commands);
         if (taken == 0)
@@ -194,9 +194,9 @@ static void run_buffered(struct bzs_connection *connection, struct bzs_resp_batc
 }
 
 /**
- * Moves an incomplete value into a buffer of the library, if the command is likely to store it at once. The
- * placeholder database of a loading server may be closed at any time. A member of a Raft group may have to
- * pass its input on unchanged.
+ * Moves an incomplete value into a buffer of the library, if the command is likely to store it at once. A
+ * loading server does not do this, because its placeholder database may be closed at any time. Neither does a
+ * member of a Raft group, which may have to forward its input unchanged.
  */
 static void separate_large_value(struct bzs_connection *connection) {
     const struct bzs_session *session = &connection->session;

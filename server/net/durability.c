@@ -193,8 +193,9 @@ static void update_member(struct bzs_loop *loop, bool is_drained) {
 }
 
 /**
- * The loop sets `awaits_sync` before it requests a sync or finds the syncer busy, and the flag is cleared
- * only after that sync. So for every held reply there is a later iteration that sees the new position.
+ * No wake-up is lost, because the loop sets `awaits_sync` before it requests a sync or finds the syncer busy,
+ * and the flag is cleared only after that sync. So for every held reply, a later iteration sees the new
+ * durable position.
  */
 void bzs_durability_update(struct bzs_loop *loop, bool is_drained) {
     struct bzs_worker *worker = &loop->worker;

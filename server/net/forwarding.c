@@ -74,8 +74,8 @@ static void review_incoming(struct bzs_tunnel_link *link, const struct bzs_group
 }
 
 /**
- * Retires a link to a former leader. A leader that has handed over closes its tunnels itself, after their
- * last replies, so it gets some time for that.
+ * Closes an outgoing link if its peer is no longer the leader. An open link gets a grace period first,
+ * because after a leadership transfer the old leader closes its tunnels itself, after their last replies.
  */
 static void review_outgoing(struct bzs_tunnel_link *link, const struct bzs_group_view *view) {
     const struct bzs_raft_peer *peer = peer_of(link, view);
@@ -89,7 +89,7 @@ static void review_outgoing(struct bzs_tunnel_link *link, const struct bzs_group
         link->retire_ms = retire_ms;
 }
 
-/** Makes even the idle tunnels of a link tell the leader that this member is going to stop. */
+/** Schedules all tunnels of a link, so that even idle ones tell the leader that this member will stop. */
 static void announce_drain(struct bzs_tunnel_link *link) {
     while (!bzs_link_is_alone(&link->tunnels))
         bzs_tunnel_schedule(BZS_LINK_OWNER(link->tunnels.next, struct bzs_tunnel, place));

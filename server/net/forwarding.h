@@ -20,7 +20,7 @@
 /** The functions through which the sessions of a loop are forwarded. */
 extern const struct bzs_forwarder bzs_loop_forwarder;
 
-/** Passes an incoming tunnel link to the next loop in turn. Unlike the others, the Raft thread calls this. */
+/** Passes an incoming tunnel link to one of the loops, round-robin. The Raft thread calls this function. */
 void bzs_forwarding_adopt_link(struct bzs_server *server, struct bzs_peer_connection *connection);
 
 /** Notes the epoll events of `source` if it is a tunnel link. Returns false if it is something else. */

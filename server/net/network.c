@@ -57,8 +57,8 @@ static bool create_loops(struct bzs_network *network, unsigned count) {
 }
 
 /**
- * A forwarded client has the same id on the leader. So each member that forwards numbers its clients from a
- * random start, which is low enough for clients that read numbers as doubles.
+ * Sets up forwarding. A forwarded client keeps its id on the leader, so each member that forwards numbers its
+ * clients from a random start. The start is low enough for clients that parse numbers as doubles.
  */
 static void prepare_forwarding(struct bzs_server *server) {
     enum { STARTS = 1 << 20, START_SHIFT = 32 };

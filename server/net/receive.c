@@ -11,8 +11,8 @@
 #include "session/shared/shared.h"
 
 enum {
-    KEYS_MIN = 4,            /* Prefetching fewer keys does not pay. */
-    FEW_COMMANDS_SIZE = 512, /* Longer input has enough keys for a prefetch of its own. */
+    KEYS_MIN = 4,            /* Prefetching fewer keys saves no time. */
+    FEW_COMMANDS_SIZE = 512, /* Longer input has so many keys that it is prefetched separately. */
 };
 
 /** Runs the buffered commands and those in `data`, and records what their replies have to wait for. */

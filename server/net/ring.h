@@ -24,7 +24,7 @@ struct bzs_transfer {
 
 struct bzs_ring;
 
-/** Returns NULL without liburing, on a kernel older than 5.18, or if the kernel refuses to create a ring. */
+/** Creates a ring. Returns NULL without liburing, on a kernel older than 5.18, or if the kernel refuses. */
 struct bzs_ring *bzs_ring_create(void);
 void bzs_ring_destroy(struct bzs_ring *ring);
 

@@ -67,8 +67,9 @@ static bool is_between_commands(struct bzs_session *session) {
 /** Decides what happens to a client of a member that has just stopped leading. */
 static void step_down(struct bzs_loop *loop, struct bzs_session *session) {
     /*
-     * A subscriber returns through a tunnel, so that the new leader's PUBLISH counts it. A drained consumer
-     * must not get a job from the new leader just when its other connections are being closed.
+     * With forwarding, subscribers and postponed consumers (session/drain.h) are closed. A subscriber then
+     * reconnects through a tunnel, so that the new leader's PUBLISH counts it. A consumer must not get a job
+     * from the new leader while its other connections are being closed.
      */
     bool awaits_job = session->suspension.reason != NULL && session->suspension.consumes;
     bool must_move =
@@ -109,7 +110,10 @@ static void review_session(void *user, struct bzs_session *session) {
     invalidate_watches_and_schedule(loop, session);
 }
 
-/** A client that blocked before the group joined a cluster may have keys in several slots. */
+/**
+ * Returns true if the session is blocked on a key that another shard owns. All keys are checked, because a
+ * client that blocked before the group joined a cluster may have keys in several slots.
+ */
 static bool awaits_lost_key(const struct bzs_session *session) {
     const struct bzs_queued *queued = session->background->queued;
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];

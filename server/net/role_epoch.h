@@ -29,7 +29,7 @@ void bzs_role_epoch_follow_slots(struct bzs_loop *loop);
  * them. */
 void bzs_role_epoch_follow_removal(struct bzs_loop *loop);
 
-/** Closes the remaining clients that wrote to this member while it led, once their time is up. */
+/** Closes the remaining clients that wrote to this former leader, once their grace period is over. */
 void bzs_role_epoch_close_writers(struct bzs_loop *loop);
 
 #endif

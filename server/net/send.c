@@ -12,17 +12,19 @@
 #include "session/shared/shared.h"
 
 enum {
-    SEND_SIZE = 512 * 1024,            /* Each client may be sent this many bytes in one iteration. */
-    SEND_EXTRA_SIZE = 2 * 1024 * 1024, /* The clients of one batch may together be sent this many more. */
+    SEND_SIZE = 512 * 1024, /* Each client may be sent this many bytes in one iteration. */
+    /* The clients of one batch share an allowance of this many further bytes. */
+    SEND_EXTRA_SIZE = 2 * 1024 * 1024,
     SENT_PARTS_MAX = 16,               /* The most pieces of output in one system call. */
     LINGER_READS_MAX = 16,             /* The most reads that discard input before a close. */
     UNAUTHENTICATED_OUTPUT_MAX = 1024, /* The most bytes that an unauthenticated client may leave unread. */
 };
 
 /**
- * Sends `sendable` bytes of the output buffer, with the large values that the buffer only refers to, but at
- * most SEND_SIZE bytes plus what it takes from `*extra_size`. Without a limit, a fast reader of a huge reply
- * would keep the loop from serving others. The extra bytes save iterations while few replies are large.
+ * Sends `sendable` bytes of the output buffer, including the large values that the buffer only refers to. It
+ * sends at most SEND_SIZE bytes plus `*extra_size`, and deducts the extra bytes that it uses. Without a
+ * limit, a fast reader of a huge reply would keep the loop from serving others. The extra bytes save
+ * iterations while few replies are large.
  */
 static ssize_t send_parts(struct bzs_connection *connection, size_t sendable, size_t *extra_size) {
     const struct bzs_reply *reply = &connection->reply;
@@ -73,8 +75,8 @@ static void send_output(struct bzs_loop *loop, struct bzs_connection *const *con
     for (size_t i = 0; i < count; i++) {
         struct bzs_connection *connection = connections[i];
         const struct bzs_reply *reply = &connection->reply;
-        bzs_connection_update_stats(
-            connection); /* A client that has its reply must find CLIENT LIST up to date. */
+        /* This precedes the send, so that CLIENT LIST is current when the client has its reply. */
+        bzs_connection_update_stats(connection);
         size_t sendable = bzs_connection_sendable(connection);
         if ((sendable == 0 && !connection->stream.has_unsent) || connection->session.close_now ||
             connection->is_broken)
@@ -123,7 +125,10 @@ static void close_connection(struct bzs_loop *loop, struct bzs_connection *conne
     pthread_mutex_unlock(&worker->sessions_mutex);
     if (!connection->session.close_now)
         linger(loop, &connection->stream, is_kept);
-    /* A socket stays in the epoll set if it is kept, or while a child of a host program has a copy of it. */
+    /*
+     * Closing does not remove a socket from the epoll set if the socket is kept open, or if a child of the
+     * host program has a copy of it.
+     */
     if ((is_kept || worker->server->is_embedded) && connection->stream.fd >= 0)
         epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, connection->stream.fd, NULL);
     /*
@@ -152,8 +157,8 @@ static void update_interest(struct bzs_loop *loop, struct bzs_connection *connec
 }
 
 /**
- * Drops the output of a broken connection. A background command, such as a backup, is not continued for a
- * client that has gone, so it closes the connection.
+ * Drops the output of a broken connection. If a background command such as a backup is running, the
+ * connection is closed, because no client is left to receive the result.
  */
 static void drop_output(struct bzs_connection *connection) {
     (void)bzs_connection_release(connection, UINT64_MAX);

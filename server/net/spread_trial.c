@@ -54,7 +54,7 @@ enum bzs_spread_verdict bzs_spread_trial_add(struct bzs_spread_trial *trial, str
          */
         if (before == BZS_GATHERED_FOR_LIGHT_LOAD)
             trial->gathered_throughput = 0;
-    } else if (placement == before) { /* A window in which the connections move is not typical. */
+    } else if (placement == before) { /* A window in which the placement changed is not measured. */
         return placement == BZS_SPREAD ? add_spread(trial, window) : add_contended(trial, window);
     } else if (placement == BZS_SPREAD) {
         trial->spread = (struct bzs_activity){0};

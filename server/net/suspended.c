@@ -10,7 +10,10 @@ static void schedule(struct bzs_loop *loop, struct bzs_session *session) {
     struct bzs_connection *connection = bzs_connection_of(session);
     /* A session that need not be resumed already has its reply, or has to be closed. */
     bool must_resume = bzs_session_is_woken(session);
-    /* The wait is not idle time, for which the sweep could close the connection before it has its reply. */
+    /*
+     * The wait does not count as idle time. Otherwise the idle timeout could close the connection before its
+     * reply is sent.
+     */
     atomic_store_explicit(&session->last_ms, loop->worker.tick_ms, memory_order_relaxed);
     /* If the connection is already in `loop->active`, this flag makes it run again after its send. */
     connection->commands_left |= must_resume;
@@ -27,7 +30,10 @@ static bool is_same_kind(const struct bzs_suspension *one, const struct bzs_susp
            one->needs_sync == other->needs_sync;
 }
 
-/** Returns the link before which a wait for replicas belongs. It is the worker's list if no queue is left. */
+/**
+ * Returns the link before which a wait for replicas must be inserted to keep its queue sorted. Returns the
+ * worker's list if all queues hold other kinds of wait.
+ */
 static struct bzs_link *find_place(struct bzs_loop *loop, const struct bzs_suspension *wait) {
     struct bzs_link *place = &loop->worker.waiting;
     for (struct bzs_link *queue = loop->replica_waits; queue < loop->replica_waits + BZS_REPLICA_QUEUES;
@@ -98,7 +104,9 @@ void bzs_suspended_note_unblocked(struct bzs_loop *loop, struct bzs_session *ses
         loop->worker.wait_until_ms = 0;
 }
 
-/** Polls the sessions of a list. Unless `polls_all` is true, it stops at the first that keeps waiting. */
+/**
+ * Polls the sessions of a list. Unless `polls_all` is true, it stops at the first session that still waits.
+ */
 static void poll_list(struct bzs_loop *loop, struct bzs_link *list, const struct bzs_wait_state *state,
                       bool polls_all) {
     struct bzs_worker *worker = &loop->worker;

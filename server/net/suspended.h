@@ -4,11 +4,12 @@
  *        connections, whose next run resumes them.
  *
  * Most waits depend on the WAL or on Raft, so their sessions are polled whenever those advance. Sessions that
- * are blocked on keys can be many, and a writer of the key wakes them. They are kept apart, by their
- * deadlines.
+ * are blocked on keys can be many, and a writer of the key wakes them. Those sessions are kept in a separate
+ * heap, ordered by deadline.
  *
  * Sessions in WAIT or WAITAOF can be many too, for example while a member is down. Those with the same
- * arguments share a queue that is sorted by log position, so a poll can stop at the first that has to wait.
+ * arguments share a queue that is sorted by log position, so a poll can stop at the first session that must
+ * keep waiting.
  *
  * Threads: these functions are for the loop's own thread.
  */
@@ -20,13 +21,13 @@
 /** Adds a waiting session to `loop->blocked`, to one of `loop->replica_waits`, or to the worker's list. */
 void bzs_suspended_add(struct bzs_loop *loop, struct bzs_session *session);
 
-/** Returns true if any session waits for bzs_suspended_poll(). */
+/** Returns true if the loop has waiting sessions of the kinds that bzs_suspended_poll() polls. */
 bool bzs_suspended_has_polled(const struct bzs_loop *loop);
 
 /** Polls the sessions that are blocked on keys and whose deadlines are at most `until_ms`. */
 void bzs_suspended_poll_blocked(struct bzs_loop *loop, int64_t until_ms);
 
-/** Makes the next poll wake a session that CLIENT UNBLOCK has named. */
+/** Makes the next poll wake a session that CLIENT UNBLOCK has unblocked. */
 void bzs_suspended_note_unblocked(struct bzs_loop *loop, struct bzs_session *session);
 
 /** Polls the waiting sessions that are not blocked on keys, and wakes those whose wait is over. */

@@ -75,7 +75,7 @@ static bool reserve_room(struct bzs_tunnel_link *link, size_t size) {
 }
 
 size_t bzs_tunnel_send(struct bzs_tunnel *tunnel, struct bzs_slice data) {
-    /* A tunnel with much credit sends it in several turns, so that it does not crowd out the others. */
+    /* One call sends a limited amount, so that a tunnel with much credit does not starve the others. */
     const size_t most = tunnel->credit < BZS_TUNNEL_WINDOW ? tunnel->credit : BZS_TUNNEL_WINDOW;
     data.size = data.size < most ? data.size : most;
     if (data.size == 0 || !reserve_room(tunnel->link, data.size))

@@ -35,16 +35,17 @@ struct bzs_tunnel {
     struct bzs_node node;
     uint64_t id;
     enum bzs_tunnel_phase phase;
-    struct bzs_reply commands; /**< The commands that the follower has not sent, or the leader not read. */
-    size_t credit;             /**< The bytes of data that this end may send. */
-    size_t window;             /**< The bytes of data that the other end may send. */
-    /** The limit for `window` plus the received data that is still buffered. It grows on a distant link. */
+    /** The commands that the follower has not sent yet, or that the leader has not read yet. */
+    struct bzs_reply commands;
+    size_t credit; /**< The bytes of data that this end may send. */
+    size_t window; /**< The bytes of data that the other end may send. */
+    /** The limit for `window` plus the received data that is still buffered. It adapts to the link. */
     struct bzs_flow_window limit;
     _Atomic bool has_hung_up; /**< The client has closed its side. Any thread may read this field. */
 
     /* Only the follower uses these fields. */
-    bool must_ask_for_pause; /**< ::BZS_TUNNEL_PAUSE is due after the commands. */
-    bool is_in_multi;        /**< The leader queued commands when it paused. */
+    bool must_ask_for_pause; /**< ::BZS_TUNNEL_PAUSE must be sent after the queued commands. */
+    bool is_in_multi;        /**< The client was inside MULTI in the state that the leader last reported. */
     bool closes_at_pause;
     bool is_denied;
     char *last_error;  /**< The error that the client gets before it is closed, or NULL. */

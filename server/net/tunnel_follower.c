@@ -14,7 +14,8 @@ enum {
     /* A client is redirected if a known leader cannot be reached for this many election timeouts. */
     ATTEMPT_TIMEOUTS = 3,
     ATTEMPTS_MIN_MS = 3000,
-    FAILURE_MEMORY_MS = 1000, /* After this time without an attempt, the attempts begin anew. */
+    /* After this time without a failed attempt, the time limit for the attempts restarts. */
+    FAILURE_MEMORY_MS = 1000,
 };
 
 static const struct bzs_slice no_payload = {"", 0};
@@ -33,7 +34,7 @@ static void queue_command(struct bzs_tunnel *tunnel, const struct bzs_slice *arg
 
 /* ---- Records from the leader ---- */
 
-/** Makes the session dispatch its command again after a short time. Nothing of it has reached the leader. */
+/** Makes the session dispatch its command again after a short time. The leader has not run that command. */
 static void retry_later(struct bzs_tunnel *tunnel) {
     struct bzs_session *session = &tunnel->connection->session;
     struct bzs_worker *worker = session->worker;
@@ -196,8 +197,8 @@ enum bzs_forwarding_start bzs_tunnel_follower_open(struct bzs_session *session, 
 }
 
 /**
- * Opens the tunnel. The commands of an open transaction are sent again with muted replies, because the client
- * has their replies already. Resuming the tunnel restores the modes.
+ * Opens the tunnel. The queued commands of an open MULTI are sent to the leader with replies turned off,
+ * because the client already has their replies. Resuming the tunnel restores the client's reply mode.
  */
 static void send_open(struct bzs_tunnel *tunnel) {
     struct bzs_session *session = &tunnel->connection->session;
@@ -296,7 +297,10 @@ void bzs_tunnel_follower_finish(struct bzs_tunnel *tunnel) {
     struct bzs_connection *connection = tunnel->connection;
     struct bzs_session *session = &connection->session;
     bool is_idle = session->suspension.reason == NULL;
-    /* A command that runs here, such as a hand-over, is answered even if the tunnel closes meanwhile. */
+    /*
+     * A command that runs on this member, such as a leadership transfer, gets its reply even if the tunnel
+     * closes meanwhile.
+     */
     session->close_when_sent |= tunnel->phase == BZS_TUNNEL_IS_CLOSED && is_idle;
     if (tunnel->link == NULL || tunnel->link->stage != BZS_TUNNEL_LINK_OPEN)
         return;

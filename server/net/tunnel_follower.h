@@ -4,7 +4,7 @@
  * leader's output to the client without parsing it.
  *
  * The follower cannot tell where a reply ends. So before it writes a reply of its own, it pauses the tunnel:
- * the leader answers all earlier commands, reports the session's state, and sends nothing more until the
+ * the leader replies to all earlier commands, reports the session's state, and sends nothing more until the
  * tunnel is resumed. A new tunnel begins with a pause too. Until that first pause no command has run on the
  * leader, so the follower may try again with another leader. After it, a failure closes the client's
  * connection.

@@ -49,9 +49,12 @@ enum bzs_tunnel_record_type {
     /** From the follower: the group's id (8 bytes), the client's remote and local address, and a state. */
     BZS_TUNNEL_OPEN = 1,
     BZS_TUNNEL_DATA, /**< From either side: commands or replies. */
-    /** From either side: how many more bytes of data it accepts (4 bytes). At most 4 MiB may be unused. */
+    /**
+     * From either side: how many more bytes of data the sender accepts (4 bytes). The unused credit must not
+     * exceed 4 MiB.
+     */
     BZS_TUNNEL_CREDIT,
-    /** From the follower, without payload: the leader shall answer all commands so far and then pause. */
+    /** From the follower, without payload: asks the leader to reply to all commands so far and then pause. */
     BZS_TUNNEL_PAUSE,
     BZS_TUNNEL_PAUSED, /**< From the leader: a state. No data follows until the tunnel is resumed. */
     BZS_TUNNEL_RESUME, /**< From the follower: the state after the commands that it has run itself. */
@@ -62,7 +65,7 @@ enum bzs_tunnel_record_type {
     BZS_TUNNEL_DRAIN,
 };
 
-/** Why a tunnel is closed. All reasons but the first refuse to open it. */
+/** Why a tunnel is closed. Every reason except the first means that the leader refuses to open it. */
 enum bzs_tunnel_close_reason {
     BZS_TUNNEL_ENDED,
     BZS_TUNNEL_NOT_LEADER, /**< The follower should try again soon. */

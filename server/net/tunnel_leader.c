@@ -23,7 +23,7 @@ static const char needs_secret[] = "clients must log in here, so set the same 'g
 
 /* ---- The state ---- */
 
-/** Returns a number that almost always changes when the state changes that CLIENT LIST shows. */
+/** Returns a hash of the session state that CLIENT LIST shows, for detecting changes of that state. */
 static uint64_t hash_state(const struct bzs_session *session) {
     const uint64_t parts[] = {session->user->id,
                               (uintptr_t)session->name,
@@ -86,7 +86,7 @@ static ssize_t send_replies(struct bzs_stream *stream, const struct iovec *parts
     return size_or_wait(total);
 }
 
-/** The other end learns of the end when the connection destroys its tunnel. */
+/** Closing needs no work here, because bzs_tunnel_destroy() notifies the other end. */
 static void do_nothing(struct bzs_stream *stream) {
     (void)stream;
 }

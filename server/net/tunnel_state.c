@@ -137,7 +137,10 @@ static uint16_t load_u16(const char *from) {
     return (uint16_t)((uint8_t)from[0] | (uint8_t)from[1] << 8);
 }
 
-/** Takes a text from the front of `rest`. A line feed or a zero byte in it would break CLIENT LIST. */
+/**
+ * Takes a text from the front of `rest`. Returns false if the text is too long, or has a line feed or a zero
+ * byte, which would break CLIENT LIST.
+ */
 static bool take_text(struct bzs_slice *rest, size_t size_max, struct bzs_slice *text_out) {
     size_t size = rest->size >= 2 ? load_u16(rest->data) : SIZE_MAX;
     if (size > size_max || size > rest->size - 2)
