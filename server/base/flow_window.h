@@ -2,8 +2,9 @@
  * @file
  * @brief A flow control window that follows the bandwidth-delay product of a link.
  *
- * The size is set to twice the bytes that were delivered per round trip. It therefore doubles while it limits
- * the transfer. Once the link is full, other data waits for about one more round trip behind the transfer.
+ * The size is set to twice the bytes that were delivered per round trip. The size therefore doubles as long
+ * as the window is what limits the transfer. Once the link is saturated, the transfer delays other data by
+ * about one round trip.
  */
 #ifndef BLITZDB_SERVER_FLOW_WINDOW_H
 #define BLITZDB_SERVER_FLOW_WINDOW_H
@@ -13,14 +14,14 @@
 /** The largest size in bytes. It is also the default limit of a TCP socket's send buffer in Linux. */
 enum { BZS_FLOW_WINDOW_MAX = 4 << 20 };
 
-/** One window. Each measurement lasts until `size_bytes` have been delivered. */
+/** A flow control window. Each measurement of the throughput lasts until `size_bytes` have been delivered. */
 struct bzs_flow_window {
     uint32_t size_bytes, min_bytes;
     uint64_t delivered_bytes; /**< The bytes that the current measurement has counted. */
     int64_t began_ms;         /**< When the current measurement began. */
 };
 
-/** Returns a window that has its smallest size. */
+/** Returns a new window, whose size starts at the minimum. */
 static inline struct bzs_flow_window bzs_flow_window_of(uint32_t min_bytes) {
     return (struct bzs_flow_window){.size_bytes = min_bytes, .min_bytes = min_bytes};
 }
