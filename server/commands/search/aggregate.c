@@ -1,4 +1,4 @@
-/* FT.AGGREGATE: executes the pipeline that its steps describe, and collects the rows. */
+/* The state of one FT.AGGREGATE, which executes its steps as a pipeline and collects the rows. */
 #include "commands/search/aggregate_steps.h"
 #include "commands/search/cursor.h"
 

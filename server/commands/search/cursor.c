@@ -62,7 +62,8 @@ static void reply_batch(struct bzs_reply *reply, struct bzs_cursor *cursor) {
 }
 
 bool bzs_cursor_options(struct bzs_query_context *context, struct bzs_cursor *cursor) {
-    if (context->call->session->in_exec) /* A rollback and retry would lose rows. */
+    /* Cursors are refused here, because a rollback and retry would lose rows. */
+    if (context->call->session->in_exec)
         return bzs_query_unsupported(context, bzs_slice_of("A cursor in a transaction or script"));
     for (;;) {
         uint64_t *number = bzs_query_accept(context, "count")     ? &cursor->batch_rows

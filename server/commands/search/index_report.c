@@ -211,7 +211,10 @@ static void put_dialect_stats(struct bzs_reply *reply) {
         put_integer(reply, names[i], 0);
 }
 
-/** Reports the malformed values of the fields from `first` to before `end`, and how to find their keys. */
+/**
+ * Reports the malformed values of the fields from `first` up to, but not including, `end`. The error text
+ * says how to find their keys.
+ */
 static void put_errors(struct bzs_reply *reply, const blitzdb_index_info *info, size_t first, size_t end) {
     char error[256] = "N/A";
     for (size_t i = first; i < end; i++)

@@ -159,8 +159,8 @@ void bzs_query_reply_datum(struct bzs_query_context *context, struct bzs_reply *
 void bzs_query_reply_head(struct bzs_reply *reply, uint64_t total, size_t count);
 
 /**
- * The `is_long` of a command with a query in argument 2. Returns true if even parsing is too slow for the
- * event loop.
+ * The `is_long` callback of a command with a query in argument 2. Returns true if even parsing is too slow
+ * for the event loop.
  */
 bool bzs_query_is_long(const struct bzs_call *call);
 

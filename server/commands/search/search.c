@@ -375,7 +375,7 @@ static bool choose_columns(struct search *search) {
 
 /* ---- The reply ---- */
 
-/** Returns true if a column has something to show, which may be the text of a malformed number or point. */
+/** Returns true if a column has a value, or has the raw text of a malformed number or point. */
 static bool has_content(const blitzdb_datum *datum) {
     return datum->kind != BLITZDB_DATUM_NONE || datum->bytes.data != NULL;
 }
