@@ -54,7 +54,7 @@ static void write_text(struct bzs_reply *reply, const blitzdb_json_value *value)
         bzs_reply_null(reply);
 }
 
-/** The results of arithmetic in RESP2, which are one JSON array. */
+/** The results of an arithmetic command in RESP2, collected as the text of one JSON array. */
 struct numbers {
     struct bzs_reply text;
     bool has_changed;
@@ -97,7 +97,7 @@ static void calculate_as_text(struct bzs_call *call, const char *event, const bl
  * array of numbers, for a JSONPath and for a legacy path alike.
  */
 static void calculate(struct bzs_call *call, uint32_t operation, const char *event) {
-    /* The grammatical mistake is Redis's, and clients look for it. */
+    /* The grammatical mistake is copied from Redis, because clients match this text. */
     struct bzs_json_command command = change(operation, event, "does not contains a number");
     blitzdb_json_request request = bzs_json_request(call, 2);
 

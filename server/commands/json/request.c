@@ -4,11 +4,13 @@
 #include "session/background.h"
 #include "session/changes.h"
 
-/** Printing or searching this many stored bytes takes about a millisecond. A value counts as several bytes.
+/**
+ * Printing or searching LONG_BYTES of stored data takes about a millisecond. Each value adds VALUE_BYTES to
+ * the size, for its overhead.
  */
 enum { LONG_BYTES = 256 * 1024, VALUE_BYTES = LONG_BYTES / BZS_LONG_ELEMENTS };
 
-/** The reply of one call while the library passes its matches. */
+/** The state of one command's reply, which is written as the library reports each match. */
 struct results {
     struct bzs_reply *reply;
     const struct bzs_json_command *command;
@@ -222,7 +224,7 @@ bool bzs_json_is_long(const struct bzs_call *call, struct bzs_slice key, struct 
     const size_t branches = bzs_json_count_branches(path);
     blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
 
-    /* Steps that branch multiply each other's work, even in a small document. */
+    /* Each step with several matches multiplies the work of the later steps, even in a small document. */
     if (branches >= 4)
         return true;
     if ((branches == 0 && !uses_contents) ||

@@ -32,7 +32,7 @@ struct bzs_json_command {
     /** Writes the result for a match. Some reads also call it for each value that is nested in the match. */
     void (*write)(struct bzs_reply *reply, const blitzdb_json_value *value);
     const char *event;        /**< the keyspace event of a write, or NULL for a read */
-    const char *complaint;    /**< the end of the error for BZS_JSON_NO_SUCH_KIND */
+    const char *complaint;    /**< the text that ends the error message for BZS_JSON_NO_SUCH_KIND */
     bool has_no_legacy_reply; /**< a legacy path gets the reply of a JSONPath */
     enum bzs_json_failure no_key;
     /** The replies for a legacy path if the key is absent, nothing matches, or no match has the right kind.
@@ -89,10 +89,10 @@ size_t bzs_json_count_branches(struct bzs_slice path);
 bool bzs_json_is_long(const struct bzs_call *call, struct bzs_slice key, struct bzs_slice path,
                       bool uses_contents);
 
-/** The `is_long` of a command with a key and a path, whose cost depends only on finding the matches. */
+/** The `is_long` callback for a command with a key and a path, if only finding the matches takes time. */
 bool bzs_json_long_search(const struct bzs_call *call);
 
-/** The `is_long` of a command with a key and a path, which also reads or removes the matches' contents. */
+/** Like bzs_json_long_search(), but for a command that also reads or removes the contents of the matches. */
 bool bzs_json_long_contents(const struct bzs_call *call);
 
 #endif
