@@ -1,6 +1,11 @@
 # shellcheck shell=sh
 # What the scripts of this folder and examples/quickstart.sh share; sourced, not run.
 
+# A server takes settings from its environment. With the user's BLITZDB_DIR, a test would flush the user's database.
+for inherited in $(env | sed -n 's/^\(BLITZDB_[A-Z0-9_]*\)=.*/\1/p') NOTIFY_SOCKET; do
+    unset "$inherited"
+done
+
 # Debian has two LuaJITs, and installing one removes the other together with what depends on it, such as nginx's Lua
 # module. This prints the name of the one that the machine has already, or of the original one.
 luajit_package() {

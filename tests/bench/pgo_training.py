@@ -4,13 +4,15 @@
     pgo_training.py SERVER [--waves N]
 
 The work consists of the workloads of the sweep, with and without the WAL, a snapshot and a restart, and small commands
-in a Raft group. All servers listen on loopback only. They are stopped gracefully, because a process writes its profile
-when it exits. The compiler treats the functions that never run here as if there were no profile.
+in a Raft group. All servers use temporary folders, listen on loopback only, and get no BLITZDB_ variables. They are
+stopped gracefully, because a process writes its profile when it exits. The compiler treats the functions that never run
+here as if there were no profile.
 """
 
 import argparse
 import contextlib
 import dataclasses
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -92,6 +94,7 @@ def main() -> None:
     parser.add_argument("server", type=lambda path: str(Path(path).absolute()))
     parser.add_argument("--waves", type=int, default=30, help="the number of requests that each client sends per workload")
     options = parser.parse_args()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # The exception stops the servers.
     train_single_server(options.server, options.waves)
     train_single_server(options.server, max(1, options.waves // 2), "--dir", "DATA")
     train_restart(options.server)

@@ -45,6 +45,7 @@ class Server:
                 stdout=output,
                 stderr=output,
                 cwd=folder,
+                env={name: value for name, value in os.environ.items() if not name.startswith("BLITZDB_")},
             )
 
     def answers(self):

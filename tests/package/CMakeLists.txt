@@ -34,8 +34,9 @@ if(TARGET blitzdb-server AND NOT CMAKE_CROSSCOMPILING)
                        ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})
     blitzdb_add_script(package 300 pgo_build sh ${CMAKE_CURRENT_SOURCE_DIR}/check_pgo.sh ${PROJECT_SOURCE_DIR}
                        ${CMAKE_COMMAND})
-    blitzdb_add_script(package 600 pgo_training ${BLITZDB_PYTHON} ${PROJECT_SOURCE_DIR}/tests/bench/pgo_training.py
-                       $<TARGET_FILE:blitzdb-server> --waves 1)
+    # A server that inherited this directory could not start.
+    blitzdb_add_script(package 600 pgo_training env BLITZDB_DIR=/dev/null/data ${BLITZDB_PYTHON}
+                       ${PROJECT_SOURCE_DIR}/tests/bench/pgo_training.py $<TARGET_FILE:blitzdb-server> --waves 1)
 endif()
 if(NOT CMAKE_CROSSCOMPILING)
     blitzdb_add_script(package 120 static_link sh ${CMAKE_CURRENT_SOURCE_DIR}/check_static_link.sh ${PROJECT_SOURCE_DIR}

@@ -17,6 +17,11 @@ TIMEOUT_S = 120  # a watchdog for a server that hangs, not a measure
 FREE_PORTS = range(10100, 11100)  # The system hands out none of these by itself, and Raft groups use higher ones.
 CLAIMS = []
 
+# A server takes settings from its environment. With the user's BLITZDB_DIR, a test would flush the user's database.
+for inherited in list(os.environ):
+    if inherited.startswith(("BLITZDB_", "NOTIFY_SOCKET", "WATCHDOG_")) and inherited != "BLITZDB_LIBRARY":
+        del os.environ[inherited]
+
 
 def claim_port(ports, offsets=(0,)):
     """Returns one of the ports that is free at each of the offsets, and a socket whose name reserves it against other
