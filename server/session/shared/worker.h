@@ -106,8 +106,8 @@ struct bzs_worker {
     int64_t lease_offset_ms;    /**< In a group, ::BZS_LEASE_CLOCK is this far ahead of `tick_ms`. */
     int64_t replay_ms;          /**< the Unix time at which a replay began, or 0 */
     uint64_t replay_clamps;     /**< the expiry times that the replay has lowered to the limit */
-    struct bzs_link waiting;    /**< the suspended sessions, except those that are blocked on keys */
-    int64_t wait_until_ms;      /**< the earliest deadline in `waiting`, or INT64_MAX */
+    struct bzs_link waiting;    /**< the suspended sessions that have no other queue (net/suspended.h) */
+    int64_t wait_until_ms;      /**< No wait, other than for keys, times out before this time. */
     /** The size of the current input buffer if a background command may take it over, or 0. */
     size_t input_size;
     bool has_wakeups;                       /**< Other workers must be woken at the end of this iteration. */
