@@ -66,6 +66,13 @@ install_needed() {
 
 # ---- Build ----
 
+# run_cmake [OPTION...]: configures and builds, with all output in build.log.
+run_cmake() {
+    cmake --preset release -DBLITZDB_BUILD_SERVER="$has_server" -DBLITZDB_REQUIRE_FEATURES="$is_complete" "$@" &&
+        CMAKE_BUILD_PARALLEL_LEVEL=${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)} \
+            cmake --build --preset release --target blitzdb-installed packages
+} >"$work/build.log" 2>&1
+
 # With every package installed, a missing feature is an error. Otherwise CMake builds the features that it can.
 build() {
     for package in $missing; do
@@ -75,12 +82,12 @@ build() {
     done
     pkg-config --exists libsodium 2>/dev/null && has_server=ON || has_server=OFF
     [ -z "$missing" ] && is_complete=ON || is_complete=OFF
-    echo "This takes a few minutes the first time."
-    if ! cmake --preset release -DBLITZDB_BUILD_SERVER="$has_server" -DBLITZDB_REQUIRE_FEATURES="$is_complete" \
-        >"$work/build.log" 2>&1 ||
-        ! cmake --build --preset release --target blitzdb-installed packages -j "$(nproc)" >>"$work/build.log" 2>&1; then
+    echo "The first build takes about six minutes on two cores, half of them to optimize the server with a profile."
+    if ! run_cmake; then
         tail -n 40 "$work/build.log"
-        fail "the build failed"
+        grep -q 'could not be optimized' "$work/build.log" || fail "the build failed"
+        echo "The build continues without that optimization."
+        run_cmake -DBLITZDB_PGO=OFF || { tail -n 40 "$work/build.log" && fail "the build failed"; }
     fi
     [ "$has_server" = OFF ] || "$bin/blitzdb-server" --version
 }

@@ -5,10 +5,12 @@
 option(BLITZDB_PGO "Optimize blitzdb-server with a profile, which compiles it two more times (needs gcc and python3)" OFF)
 
 set(training ${PROJECT_SOURCE_DIR}/tests/bench/pgo_training.py)
-if(NOT blitzdb_tunes_release OR NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR NOT CMAKE_C_COMPILER_ID STREQUAL "GNU"
-   OR CMAKE_C_COMPILER_VERSION VERSION_LESS 10 OR CMAKE_CROSSCOMPILING OR NOT EXISTS ${training})
+# The nested build would lack the flags and the RPATH that a foreign parent project sets outside the cache.
+if(NOT blitzdb_tunes_release OR NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_CONFIGURATION_TYPES
+   OR NOT CMAKE_C_COMPILER_ID STREQUAL "GNU" OR CMAKE_C_COMPILER_VERSION VERSION_LESS 10 OR CMAKE_CROSSCOMPILING
+   OR NOT CMAKE_PROJECT_NAME MATCHES "^blitzdb(_bench)?$" OR NOT EXISTS ${training})
     if(BLITZDB_PGO)
-        message(STATUS "BlitzDB: BLITZDB_PGO is ignored, because it needs a native release build with gcc 10 or later")
+        message(STATUS "BlitzDB: BLITZDB_PGO is ignored, because it needs a native, top-level Release build with gcc 10 or later")
     endif()
     return()
 endif()
@@ -19,7 +21,7 @@ if(NOT BLITZDB_PGO OR NOT Python3_Interpreter_FOUND)
     return()
 endif()
 
-# The nested build gets the options of this one, and the paths that this one has found.
+# The nested build gets the cache of this one, and the environment in which this one has looked for packages.
 set(folder ${CMAKE_CURRENT_BINARY_DIR}/pgo)
 set(settings "")
 get_cmake_property(names CACHE_VARIABLES)
@@ -30,6 +32,13 @@ foreach(name IN LISTS names)
         string(APPEND settings "set(${name} [==[${${name}}]==] CACHE ${type} \"\")\n")
     endif()
 endforeach()
+foreach(name IN ITEMS PKG_CONFIG_PATH PKG_CONFIG_LIBDIR PKG_CONFIG_SYSROOT_DIR CMAKE_PREFIX_PATH)
+    if(DEFINED ENV{${name}})
+        string(APPEND settings "set(ENV{${name}} [==[$ENV{${name}}]==])\n")
+    else()
+        string(APPEND settings "unset(ENV{${name}})\n")
+    endif()
+endforeach()
 file(CONFIGURE OUTPUT ${folder}/settings.cmake CONTENT "@settings@" @ONLY)
 
 add_custom_command(
@@ -37,7 +46,8 @@ add_custom_command(
     POST_BUILD
     COMMAND
         ${CMAKE_COMMAND} -Dsource=${PROJECT_SOURCE_DIR} -Dfolder=${folder} -Dgenerator=${CMAKE_GENERATOR}
-        -Dc_flags=${CMAKE_C_FLAGS} -Dlinker_flags=${CMAKE_EXE_LINKER_FLAGS} -Dpython=${Python3_EXECUTABLE}
-        -Dtraining=${training} -Dprogram=$<TARGET_FILE:blitzdb-server> -P ${CMAKE_CURRENT_SOURCE_DIR}/pgo_build.cmake
+        -Dc_flags=${CMAKE_C_FLAGS} -Dlinker_flags=${CMAKE_EXE_LINKER_FLAGS_RELEASE} -Dpython=${Python3_EXECUTABLE}
+        -Dtraining=${training} -Dprogram=$<TARGET_FILE:blitzdb-server> -Dis_required=${BLITZDB_REQUIRE_FEATURES}
+        -P ${CMAKE_CURRENT_SOURCE_DIR}/pgo_build.cmake
     COMMENT "Optimizing blitzdb-server with a profile, which takes a few minutes (-DBLITZDB_PGO=OFF skips this)"
     VERBATIM)

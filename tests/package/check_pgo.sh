@@ -16,32 +16,38 @@ mkdir -p "$project/tests/bench"
 cd "$project"
 cp "$source/server/pgo.cmake" "$source/server/pgo_build.cmake" "$source/lib/features.cmake" .
 
-# If the training has left no profile, the last build fails, because it turns the compiler's warning into an error.
+# The program prints a setting and two variables of the environment in which it was configured, in place of its features.
 cat >CMakeLists.txt <<'END'
 cmake_minimum_required(VERSION 3.21)
-project(small C)
+project(blitzdb C)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 set(blitzdb_tunes_release TRUE)
 include(features.cmake)
+set(sign -)
+if(CMAKE_C_FLAGS MATCHES "^-g -fPIC -fprofile-use")
+    set(sign +)
+endif()
 add_executable(blitzdb-server main.c)
-target_compile_definitions(blitzdb-server PRIVATE SHOWN="${SETTING}, flags: ${CMAKE_C_FLAGS}")
-target_compile_options(blitzdb-server PRIVATE -Werror=missing-profile)
+target_compile_definitions(blitzdb-server PRIVATE SHOWN="${SETTING},$ENV{PKG_CONFIG_PATH},$ENV{FEATURE},${sign}pgo")
 include(pgo.cmake)
 END
 printf '#include <stdio.h>\nint main(void) { return puts(SHOWN) < 0; }\n' >main.c
 
-# build TRAINING [OPTION...]: links the program again, with this Python code as its training.
-build() {
-    echo "$1" >tests/bench/pgo_training.py
-    shift
-    rm -f "$program"
-    "$cmake" -S . -B build "$@" >log 2>&1 && "$cmake" --build build >>log 2>&1 && return
-    cat log && exit 1
+# configure OPTION...
+configure() {
+    "$cmake" -S . -B build "$@" >log 2>&1 || { cat log && exit 1; }
 }
 
-# expect PATTERN FILE: fails unless a line of the file matches.
+# build TRAINING: links the program again, with this Python code as its training.
+build() {
+    echo "$1" >tests/bench/pgo_training.py
+    rm -f "$program"
+    "$cmake" --build build >>log 2>&1
+}
+
+# expect TEXT FILE: fails unless the file has the text, wherever CMake has broken its lines.
 expect() {
-    grep -qE -e "$1" "$2" || { echo "no line of $2 matches '$1':" && cat "$2" log && exit 1; }
+    tr -s '\n ' ' ' <"$2" | grep -qF -e "$1" || { echo "$2 lacks '$1':" && cat "$2" log && exit 1; }
 }
 
 expect_output() {
@@ -50,21 +56,36 @@ expect_output() {
 }
 
 working='import subprocess, sys; subprocess.run(sys.argv[1], check=True)'
+touch tests/bench/pgo_training.py
+unset PKG_CONFIG_PATH FEATURE
 
-# The optimized program replaces the ordinary one, and has the settings of the outer build.
-build "$working" -DCMAKE_C_COMPILER=gcc -DCMAKE_BUILD_TYPE=Release -DBLITZDB_PGO=ON "-DCMAKE_C_FLAGS=-g -fPIC" "-DSETTING=a b"
-expect_output '^a b, flags: -g -fPIC -fprofile-use '
+# The optimized program replaces the ordinary one. It has the settings and the package path of the outer build.
+(export PKG_CONFIG_PATH=/private && configure -DCMAKE_C_COMPILER=gcc -DCMAKE_BUILD_TYPE=Release -DBLITZDB_PGO=ON \
+    "-DCMAKE_C_FLAGS=-g -fPIC" "-DSETTING=a b")
+build "$working"
+expect_output 'a b,/private,,+pgo'
 
-# After a failed training, the ordinary program remains, and a warning names the log with the reason.
+# After a failure, the ordinary program remains, and a warning gives the reason.
 build 'raise SystemExit("no loopback")'
-expect_output 'flags: -g -fPIC$'
-expect 'could not be optimized' log
+expect_output '-pgo'
+expect 'could not be optimized: a step has failed' log
 expect 'no loopback' build/pgo/log.txt
 
-# Other kinds of builds ignore the option and say so.
-build "$working" -DCMAKE_BUILD_TYPE=Debug
-expect_output 'flags: -g -fPIC$'
-expect 'BLITZDB_PGO is ignored' log
+build 'pass'
+expect_output '-pgo'
+expect 'the training has left no profile' log
 
-build "$working" -DCMAKE_BUILD_TYPE=Release -DBLITZDB_PGO=OFF
-expect_output 'flags: -g -fPIC$'
+(export FEATURE=other && build "$working")
+expect_output '/private,,-pgo'
+expect 'the optimized server has other features' log
+
+# A failure ends the build if all features are required.
+configure -DBLITZDB_REQUIRE_FEATURES=ON
+! build 'pass' || { echo "the failure was no error" && exit 1; }
+expect '-DBLITZDB_PGO=OFF skips this step' log
+
+# Other kinds of builds ignore the option and say so.
+configure -DCMAKE_BUILD_TYPE=Debug
+build 'pass'
+expect_output '-pgo'
+expect 'BLITZDB_PGO is ignored' log
