@@ -2,9 +2,9 @@
  * @file
  * @brief The aliases of indexes.
  *
- * An alias is an attachment with the name that the declaration of an index of that name would have. Its value
- * begins with a zero byte, which is not a valid version of a declaration. The alias and the name of its index
- * follow, each with a zero byte at its end.
+ * An alias is stored as an attachment. The attachment is named as if it declared an index with the alias's
+ * name (declaration.h). Its value begins with a zero byte, which is not a valid version of a declaration. The
+ * alias and the name of its index follow, each with a zero byte at its end.
  */
 #ifndef BZD_INDEX_ALIAS_H
 #define BZD_INDEX_ALIAS_H

@@ -136,7 +136,10 @@ static void build_from_list(struct bzd_index *index) {
         bzd_index_clear(index, false);
 }
 
-/** The filter is tested here too, because many partial indexes may cover the same keys. */
+/**
+ * Returns true if the index covers an entry and its filter does not reject the entry. Testing the filter this
+ * early keeps the lists short when many partial indexes cover the same keys.
+ */
 static bool may_list(const struct bzd_index *index, const uint8_t *entry) {
     return bzd_index_covered(index, entry) != NULL &&
            (index->filter == NULL || bzd_index_filter_test(index->filter, entry) != BLITZDB_CONDITION_FAILED);

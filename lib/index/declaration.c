@@ -253,7 +253,10 @@ static void take_extension(struct bzd_cursor *cursor, struct bzd_declaration *ma
     made->index.weights = weights;
 }
 
-/** Copies a record to the space after the arrays of a declaration, and decodes its value from `offset` on. */
+/**
+ * Copies a record to the space after the arrays of a declaration, and decodes the record's value from
+ * `offset` on. Returns false if the record is malformed.
+ */
 static bool take_rest(struct bzd_declaration *made, const struct bzd_record *record, size_t offset) {
     blitzdb_index *index = &made->index;
     double *weights = (void *)(made->fields + index->field_count);

@@ -79,8 +79,11 @@ const void *bzd_field_vector(const struct bzd_field *field, const uint8_t *entry
     return bzd_field_bytes(field, entry, now_ms).data;
 }
 
-/** Parses a number, or returns NaN. Up to 15 digits and their power of ten are exact in a double, so their
- * quotient is the nearest double (W. Clinger, "How to read floating point numbers accurately", 1990). */
+/**
+ * Parses a number, or returns NaN. The fast path divides an integer of up to 15 digits by a power of ten.
+ * Both are exact in a double, so their quotient is the nearest double (W. Clinger, "How to read floating
+ * point numbers accurately", 1990).
+ */
 static double real_of_text(struct bzd_slice text) {
     const uint8_t *bytes = text.data;
     size_t first = text.size > 0 && bytes[0] == '-', at = first;
@@ -223,7 +226,7 @@ struct word_search {
 };
 
 static bool search_value(void *user, struct bzd_slice bytes) {
-    enum { SEARCHED_MAX = 256 }; /* Longer fields are not searched, because this runs for each word. */
+    enum { SEARCHED_MAX = 256 }; /* The limit is needed because this search runs once for each word. */
     struct word_search *search = user;
     const struct bzd_field *field = search->field;
     const bool is_only_word = search->searched_bytes == 0 && field->is.separator == 0;

@@ -7,7 +7,7 @@
  *     word       | first 4 bytes | next 3 bytes | size * 2 |   up to 7 bytes: folded, padded with zeros
  *                | first 4 bytes | 31 bits of hash     | 1 |   longer: other words may have the same code
  *
- * So the codes order numbers completely, and words by their first four bytes.
+ * The codes therefore order numbers completely, but order words only by their first four bytes.
  */
 #ifndef BZD_FIELD_H
 #define BZD_FIELD_H
@@ -43,8 +43,10 @@ struct bzd_field {
 /** Makes the field read the hash field `name`, which is borrowed. */
 void bzd_field_set_source(struct bzd_field *field, const char *name);
 
-/** Makes the field read JSON documents, by the path that its declaration gives. It returns what
- * bzd_json_field_create() does. The field must not be moved afterwards. */
+/**
+ * Makes the field read JSON documents, by the path that its declaration gives. It returns the status of
+ * bzd_json_field_create(). The field must not be moved afterwards.
+ */
 blitzdb_status bzd_field_set_path(struct bzd_field *field, const blitzdb_env *env, blitzdb_error *error);
 
 /** Returns the code of a double, which must not be NaN. 0 and -0 have the same code. */

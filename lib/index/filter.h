@@ -3,7 +3,7 @@
  * @brief The filter of an index: an expression that decides which of the covered keys are indexed.
  *
  * The result depends only on the entry, because a read view relies on an unchanged entry staying in the
- * index. So an expired hash field counts until it is removed.
+ * index. The filter therefore still sees an expired hash field until that field is removed.
  */
 #ifndef BZD_INDEX_FILTER_H
 #define BZD_INDEX_FILTER_H

@@ -43,7 +43,7 @@ static void exchange(uint8_t *before, uint8_t *after) {
  */
 static bool change_in_parallel(const struct bzd_index_prefix *first, const struct bzd_shard *shard,
                                uint8_t *before, uint8_t *after, bool exchanges) {
-    struct bzd_parallel_write write; /* It is not zeroed, because it is large. */
+    struct bzd_parallel_write write; /* The structure is large, so it is not zeroed. */
     write.all = first->index->all;
     write.changes.count = 0;
     write.changes.is_incomplete = false;
@@ -87,7 +87,8 @@ static enum bzd_disposal change(struct bzd_guard *guard, struct bzd_shard *shard
         if ((was != NULL || is != NULL) && index->state != BZD_INDEX_DROPPED)
             bzd_index_update(index, was, is, disposal == BZD_DISPOSAL_EXCHANGED ? before : after);
     }
-    bzd_index_apply_pending(all); /* This precedes the swap, because it reads the new words from `after`. */
+    /* This call reads the new words from `after`, so it must precede the swap. */
+    bzd_index_apply_pending(all);
     if (disposal == BZD_DISPOSAL_EXCHANGED)
         exchange(before, after);
     bzd_index_unlock(all);
@@ -128,9 +129,9 @@ static void update_range(struct bzd_indexes *all, const uint8_t *entry, size_t b
 }
 
 /**
- * Patches a struct in place and updates its indexes. Unless `must` is set, it does so only if no open view
- * contains the entry and no unique field is affected. Returns true if it has applied the patch. No view can
- * open until the writer has unlocked the shard, so no view sees a patch that is rolled back later.
+ * Patches a struct in place and updates its indexes. Returns true if it has applied the patch. Unless `must`
+ * is set, the patch is refused if an open view contains the entry or if a unique field would change. No view
+ * can open until the writer has unlocked the shard, so no view sees a patch that is rolled back later.
  */
 static bool rewrite(struct bzd_guard *guard, struct bzd_shard *shard, const uint8_t *entry,
                     const struct bzd_patch *patch, size_t size, bool must) {
@@ -194,7 +195,7 @@ static blitzdb_status admit(struct bzd_guard *guard, struct bzd_txn *txn) {
     if (section != NULL && section->whole) {
         bzd_guard_build_unique(all, true);
     } else if (section != NULL && section->optimistic != NULL) {
-        /* If the key had been added to the section, the section would hold all locks. */
+        /* The key was never added to the section. If it had been, the section would hold all locks. */
         return BLITZDB_INVALID;
     } else if (*held == NULL) {
         bzd_mutex_acquire(&all->unique_mutex);
@@ -229,7 +230,7 @@ __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
             *link = index->next;
             bzd_prefix_table_remove(index);
             bzd_index_destroy(index);
-            /* The values that it covered may now be compressed. */
+            /* The values that the index covered may now be compressed. */
             core->store.dictionaries.has_leftover = true;
         } else {
             is_guarded[index->declaration->keyspace] = true;
@@ -258,7 +259,7 @@ static __attribute__((cold)) bool work(struct bzd_guard *guard) {
             steps++;
     bool has_work = false;
     for (struct bzd_index *index = all->first; index != NULL; index = index->next) {
-        /* Only the first step of a round may move a long document. */
+        /* Only the first step of a round may renumber a long document, because that is slow. */
         while (steps < STEPS_PER_ROUND && bzd_documents_are_compacting(&index->text.state.documents))
             bzd_index_compact(index, steps++ == 0 ? BZD_DOCUMENT_LENGTH_MAX : 0);
         has_work |= index->state == BZD_INDEX_DROPPED || !bzd_index_is_built(index);

@@ -202,7 +202,7 @@ static void count_list(struct bzd_index *index, struct bzd_pair_changes *changes
         changes->is_incomplete = true;
         return;
     }
-    /* The count may lack a removed value during a build, or during a flush, which empties the index first. */
+    /* The count may not include the list during a build, or during a flush, which empties the index first. */
     assert(adds || *count > 0 || !bzd_index_is_built(index) || index->trees[field] == NULL);
     if (!adds && (*count == 0 || !bzd_index_is_built(index)))
         return;
@@ -243,7 +243,7 @@ struct value_change {
     const uint8_t *address, *source;
     size_t removed_count; /**< If it exceeds REMOVED_CODES_MAX, the list of codes is incomplete. */
     uint64_t *removed_codes;
-    size_t word_count; /**< 1 for each value so far, but 2 for one that is a list by itself */
+    size_t word_count; /**< the number of values so far; a value that is itself a list counts as 2 */
 };
 
 /** Adds a value to `word_count`. Returns false once the values are known to form a list. */
@@ -289,9 +289,9 @@ static bool restore_value(void *user, struct bzd_slice bytes) {
 }
 
 /**
- * Updates the count of lists after an edit that has left some values unchanged. Only the start of a long
- * array is searched. The count is an upper bound, so if the search is cut short without finding a list, the
- * old version is taken to have none and the new version to have one.
+ * Updates `list_counts` after an edit that has left some values unchanged. Only the start of a long container
+ * is searched for a list. If the search is cut short, the new version is assumed to have a list, and the old
+ * version counts as having one only if it was found. The count thus remains an upper bound.
  */
 static void count_edited_list(struct value_change *change, const uint8_t *before, const uint8_t *after,
                               struct bzd_json_common_ends ends) {
@@ -428,7 +428,10 @@ static void clear_text(struct bzd_text_index *text, struct bzd_store *store, boo
     text->memory.bytes = text->posting_count = 0;
 }
 
-/** Changes the pair of a document in the rest tree at once, because the next update may look for it. */
+/**
+ * Adds or removes the pair of a document in the rest tree. The change is not queued, because the next update
+ * may look for the pair. Returns false if memory runs out.
+ */
 static bool list_document(struct bzd_index *index, const uint8_t *entry, uint32_t number, bool adds) {
     const struct bzd_pair_path path = {.pair = {bzd_document_code(entry, number), entry}};
     return entry == NULL || bzd_pairs_change(&index->trees[index->field_count], &index->memory, &path, adds);
@@ -488,8 +491,9 @@ static const uint8_t *filtered(struct bzd_index *index, const uint8_t *entry) {
 }
 
 /**
- * Sets `*before` and `*after` to NULL if a partial index does not contain them. This is also called when an
- * entry merely moves in memory, so a key that was left out stays out while its value is unchanged.
+ * Sets each of `*before` and `*after` to NULL if that version of the key does not belong in a partial index.
+ * This is also called when an entry merely moves in memory, so a key that was left out stays out while its
+ * value is unchanged.
  */
 static void select_members(struct bzd_index *index, const uint8_t **before, const uint8_t **after) {
     if (!bzd_index_is_built(index)) {

@@ -8,8 +8,8 @@
  * tree. The *deadline* tree holds the entries that can expire. Texts have no trees of pairs, but share an
  * inverted index (text_index.h).
  *
- * When a long word is added, it is compared with another word that has the same code. A code therefore stands
- * for a single word unless it is marked as *mixed*, and queries need not read each entry.
+ * When a long word is added, it is compared with another word that has the same code. If the two differ, the
+ * code is marked as *mixed*. Any other code identifies a single word, so queries need not read each entry.
  *
  * An index *covers* the entries of its type under its prefixes. A *partial* index lists only some of them.
  *
@@ -44,7 +44,7 @@ struct bzd_index {
     unsigned field_count;    /**< also the number of the rest tree; the deadline tree is the next one */
     unsigned key_list_field; /**< the key list field, or `field_count` if there is none */
     bool is_partial;         /**< a filter or SKIP_EXISTING may leave out entries that the index covers */
-    /** the index is not partial, and has no unique, text or approximate vector field */
+    /** True if the index is not partial, and has no unique, text or approximate vector field. */
     bool has_only_pairs;
     uint64_t unique; /**< one bit for each unique field */
     /* Changing these members needs the index lock and all shard locks. */
@@ -72,9 +72,10 @@ struct bzd_index {
     uint64_t failures[BLITZDB_INDEX_FIELDS_MAX];    /**< see blitzdb_index_info::failures */
     struct bzd_ivf *ivfs[BLITZDB_INDEX_FIELDS_MAX]; /**< for each approximate vector field; see vectors.h */
     /**
-     * For each sorted field, an upper bound on the number of keys that have a *list*: several JSON values, or
-     * a WORD value that is not exactly one word. A count that reaches UINT8_MAX stays there, so that a field
-     * with many lists can be written in parallel. A parallel write reads it without the lock.
+     * For each sorted field, an upper bound on the number of keys that have a *list*. A list is several JSON
+     * values, or a WORD value that is not exactly one word. A count that reaches UINT8_MAX stays there, so
+     * that a field with many lists can be written in parallel. A parallel write reads the count without the
+     * lock.
      */
     _Atomic uint8_t list_counts[BLITZDB_INDEX_FIELDS_MAX];
     struct bzd_field fields[];
@@ -122,10 +123,12 @@ struct bzd_indexes {
     struct bzd_core *core;
     struct bzd_index *first;     /**< protected like bzd_index::next */
     struct bzd_buffer by_prefix; /**< the array of prefix_table.h */
-    /** An index may have to be built, compacted or freed. This changes under the index lock. */
+    /** True if an index may have to be built, compacted or freed. It is changed under the index lock. */
     _Atomic bool has_work;
-    /** Held from the check of the unique fields until the change is logged and published. It is taken before
-     * `lock`. */
+    /**
+     * A writer holds this mutex from the check of the unique fields until its change is logged and published.
+     * The mutex is taken before `lock`.
+     */
     struct bzd_mutex unique_mutex;
     char apart[64]; /**< keeps the members that every write reads out of the cache line of the lock */
     struct bzd_observer_lock lock;
@@ -188,15 +191,16 @@ static inline bool bzd_index_lists(const struct bzd_index *index, const struct b
 void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                       const uint8_t *address);
 /**
- * Lists in `changes` what bzd_index_update() would change in an index with `has_only_pairs`. This needs no
- * lock and does not modify the index. The exception is bzd_index_update() itself, which passes
- * bzd_indexes::pending as `changes` in order to make the changes.
+ * Lists in `changes` the pairs that bzd_index_update() would add or remove in an index with `has_only_pairs`.
+ * This needs no lock and does not modify the index. If `changes` is bzd_indexes::pending, however, the
+ * function performs the update. bzd_index_update() calls it that way.
  */
 void bzd_index_plan_update(struct bzd_index *index, struct bzd_pair_changes *changes, const uint8_t *before,
                            const uint8_t *after, const uint8_t *address);
 /**
- * Does one step of compacting the document table (text/documents.h), after a document of `removed_words` has
- * been removed. A much longer document is left for maintenance, so that the removal need not wait for it.
+ * Does one step of compacting the document table (text/documents.h). `removed_words` is the length of the
+ * document that the caller has just removed. A much longer document is not renumbered but left for
+ * maintenance, so that the removal need not wait for it.
  */
 void bzd_index_compact(struct bzd_index *index, uint64_t removed_words);
 /** Applies the pending changes. */

@@ -126,7 +126,7 @@ blitzdb_status bzd_indexes_add(struct bzd_core *core, const blitzdb *db, struct 
         init_field(index, i);
     init_text(&index->text, core, declaration->index.language);
     blitzdb_status status = compile(index, error);
-    /* Decompressing may evict keys, so it waits until the declaration is known to be valid. */
+    /* Decompressing may evict keys, so it is done only after the declaration has proved valid. */
     if (status == BLITZDB_OK)
         status = bzd_index_decompress(core, declaration, db);
     if (status == BLITZDB_OK)
@@ -191,7 +191,7 @@ static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_r
     if (status != BLITZDB_OK)
         return status;
     set_state(index, BZD_INDEX_DECLARED);
-    if (!is_opening) /* Build now: a replica may be promoted at any time. */
+    if (!is_opening) /* Unique indexes are built now, because a replica may be promoted at any time. */
         bzd_guard_build_unique(index->all, true);
     return BLITZDB_OK;
 }

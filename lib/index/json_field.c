@@ -197,7 +197,10 @@ static blitzdb_status pass_bytes(struct value_walk *walk, const struct bzd_json_
     return walk->fn(walk->user, bytes) ? BLITZDB_OK : BLITZDB_CANCELED;
 }
 
-/** If the path exceeds its work limit, the field has only the values that were found before that. */
+/**
+ * Visits the field's values in an entry. If the path exceeds its work limit, the field has only the values
+ * that were found before that.
+ */
 static blitzdb_status read_values(struct value_walk *walk, const uint8_t *entry) {
     struct bzd_json_document document;
     bzd_json_document_init(&document, walk->field->heap, entry);

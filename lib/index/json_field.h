@@ -23,7 +23,7 @@ struct bzd_json_field {
     const blitzdb_field *declared;
     struct bzd_heap *heap;
     const blitzdb_env *env;
-    bool takes_any_kind; /**< only a filter uses this field; its value is the path's first match */
+    bool takes_any_kind; /**< the field is undeclared, so values of every JSON kind count */
 };
 
 /** Receives one value of a field, which is valid until the function returns. It returns false to stop. */
@@ -97,8 +97,8 @@ bool bzd_json_field_is_suitable(const struct bzd_json_field *field, const struct
 
 /**
  * Returns true if the field's path is definite (has at most one match), and its first value is neither null
- * nor of a suitable type. Other paths and later values are not checked, because each write would then have to
- * read all values.
+ * nor of a suitable type. Indefinite paths and later values are not checked, because each write would then
+ * have to read all values.
  */
 bool bzd_json_field_has_wrong_type(const struct bzd_json_field *field, const uint8_t *entry);
 

@@ -1,5 +1,7 @@
-/** A change splits or refills nodes on its way down. Each such step leaves a valid tree, so any step may
- * fail. */
+/**
+ * A change splits or refills nodes on its way down. Each such step leaves a valid tree, so the change can
+ * stop at any step if memory runs out.
+ */
 #include "index/pairs.h"
 
 #include "base/alloc.h"

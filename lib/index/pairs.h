@@ -72,7 +72,7 @@ static inline bool bzd_pairs_has(const struct bzd_pairs *root, struct bzd_pair p
 /** The allocator and the memory account of a set of trees. */
 struct bzd_pair_memory {
     const blitzdb_env *env;
-    uint64_t bytes; /**< the growth through changes; copies of shared nodes are not counted */
+    uint64_t bytes; /**< the net bytes that changes have allocated, without copies of shared nodes */
 };
 
 /**

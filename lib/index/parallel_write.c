@@ -69,8 +69,8 @@ static bool keeps_code_unmixed(struct bzd_parallel_write *write, const struct bz
 }
 
 /**
- * Takes all latches and makes all checks. It fails while a view is open, because a view shares tree nodes,
- * and a parallel write cannot copy them.
+ * Takes all latches, and returns true if the write can be done in parallel. It returns false while a view is
+ * open, because a view shares tree nodes, and a parallel write cannot copy them.
  */
 static bool prepare_write(struct bzd_parallel_write *write, const uint8_t *overwritten) {
     struct bzd_pair_changes *changes = &write->changes;

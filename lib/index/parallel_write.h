@@ -6,11 +6,13 @@
  * Such a write shares the index lock, which keeps the shape of all trees fixed, and latches only its leaves.
  * This is the optimistic descent of Bayer and Schkolnick ("Concurrency of operations on B-trees", 1977).
  *
- * A write that adds a long word reads the entry of another key, which a pair in a latched leaf keeps alive.
- * The writer of that key may overwrite the entry without changing the pair, so both take an *entry latch*.
+ * A write that adds a long word reads the entry of another key. That entry cannot be freed while its pair is
+ * in a latched leaf. The writer of that key may still overwrite the entry without changing the pair, so both
+ * threads take an *entry latch*.
  *
- * A thread waits only briefly for a latch, so there is no deadlock. If a latch stays busy or anything else is
- * in the way, the write changes nothing here, and takes the index lock exclusively instead.
+ * A thread waits only briefly for a latch, so there is no deadlock. If a latch stays busy or the parallel
+ * update is not possible for another reason, the write changes nothing, and takes the index lock exclusively
+ * instead.
  */
 #ifndef BZD_PARALLEL_WRITE_H
 #define BZD_PARALLEL_WRITE_H

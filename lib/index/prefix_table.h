@@ -2,9 +2,9 @@
  * @file
  * @brief Finds the indexes that may cover a key, so that a write does not pay for the other indexes.
  *
- * The table has the prefixes of all indexes in sorted order. Each prefix points to the last earlier one that
- * it begins with. A binary search finds the last prefix that is not above the key, and the chain from there
- * contains every prefix that the key begins with.
+ * The table has the prefixes of all indexes in sorted order. Each prefix points to the nearest earlier prefix
+ * that it begins with, and these links form a *chain*. A binary search finds the last prefix that is not
+ * above the key, and the chain from there contains every prefix that the key begins with.
  *
  * A search needs the lock of any shard, and a change needs the locks of all shards.
  */

@@ -66,7 +66,7 @@ static bool change_posting(struct bzd_text_index *text, struct bzd_slice word, u
 /** The fields that differ between the versions of a document. */
 struct changed_fields {
     uint64_t numbers;  /**< a bit for each field */
-    bool skips_values; /**< they are JSON fields, and their unchanged values are not counted */
+    bool skips_values; /**< the fields are JSON fields, and only their changed values are counted */
     struct bzd_json_difference differences[BLITZDB_INDEX_FIELDS_MAX]; /**< valid if `skips_values` is set */
 };
 
@@ -75,7 +75,7 @@ struct counting {
     struct bzd_term_counts *counts;
     const blitzdb_field *field;
     unsigned number, version; /* the field and the version that are being read */
-    uint64_t lengths[2];      /* the words of each version so far */
+    uint64_t lengths[2];      /* the number of words so far in each version */
     unsigned tops[2];         /* the highest frequency in each version */
     bool has_failed;
 };
@@ -166,8 +166,9 @@ static bool update_term(struct bzd_text_index *text, struct bzd_term_count *term
 }
 
 /**
- * Completes the counts of a term, which cover only the changed values, with its frequency in the index.
- * Returns false if that frequency is capped and falls, so that the result is unknown.
+ * Turns the counts of a term, which cover only the changed values, into its old and new frequency in the
+ * whole field. The old frequency is read from the index. Returns false if the new frequency is unknown,
+ * because the old one is capped and the word has become rarer.
  */
 static bool complete_term(const struct bzd_text_index *text, struct bzd_term_count *term, uint32_t document) {
     const struct bzd_slice word = bzd_term_counts_word(&text->counts, term);
@@ -183,7 +184,10 @@ static bool complete_term(const struct bzd_text_index *text, struct bzd_term_cou
     return was < BZD_FREQUENCY_MAX || is >= was;
 }
 
-/** Finds the highest frequency of each version. Returns false if a term cannot be completed. */
+/**
+ * Finds the highest frequency in each version. With `skips_values`, it first calls complete_term() for each
+ * term, and returns false if that fails.
+ */
 static bool sum_up(struct counting *counting, const struct bzd_text_index *text, uint32_t document,
                    bool skips_values) {
     for (size_t i = 0; i < bzd_term_counts_size(counting->counts); i++) {
@@ -212,8 +216,9 @@ static bool update_postings(struct bzd_text_index *text, const struct bzd_field 
     const uint64_t length = counting.lengths[1] + (counts_all ? 0 : old.length - counting.lengths[0]);
     /*
      * If the stored length is capped, or the most frequent word may have become rarer, the new statistics
-     * cannot be derived from the old ones. All fields are then counted. A highest frequency of 1 stays as
-     * long as any word does.
+     * cannot be derived from the old ones. All fields are then counted. A highest frequency of 1 cannot fall
+     * while the document has any word left. If complete_term() has failed, the changed fields are counted
+     * again in full.
      */
     const bool loses_top = counting.tops[0] == old.top_frequency && counting.tops[1] < counting.tops[0] &&
                            (old.top_frequency > 1 || length == 0);
@@ -255,7 +260,7 @@ static void find_changed(struct changed_fields *changed, const struct bzd_field 
 
 bool bzd_text_index_update(struct bzd_text_index *text, const struct bzd_field *fields,
                            const struct bzd_document_change *change) {
-    struct changed_fields changed; /* It is not zeroed, because it is large. */
+    struct changed_fields changed; /* The structure is large, so it is not zeroed. */
     changed.numbers = text->state.fields;
     find_changed(&changed, fields, change->versions);
     struct bzd_document_stats stats = {0};

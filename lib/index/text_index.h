@@ -6,8 +6,8 @@
  * changes no posting. The index's tree of keys maps entries to their numbers.
  *
  * Postings are kept for whole words, even in an index that has a language. When a word first appears, the
- * dictionary also gets a *stem link* for it, which is how a query finds the words that have a stem. So the
- * stemmer runs once for each distinct word, and not for each occurrence.
+ * dictionary also gets a *stem link* for it, which is how a query finds the words that have a stem. The
+ * stemmer therefore runs once for each distinct word, and not for each occurrence.
  */
 #ifndef BZD_TEXT_INDEX_H
 #define BZD_TEXT_INDEX_H
@@ -17,7 +17,10 @@
 #include "text/postings.h"
 #include "text/term_counts.h"
 
-/** A stem link is this byte, the stem, this byte again and the word. No word has the byte. */
+/**
+ * A stem link consists of BZD_LINK_MARK, the stem, BZD_LINK_MARK again and the word. No word contains that
+ * byte.
+ */
 enum { BZD_LINK_MARK = 1, BZD_STEMMED_SIZE_MAX = 60 };
 
 struct bzd_stemmer {
@@ -41,7 +44,9 @@ struct bzd_text_index {
     struct bzd_term_counts counts;
 };
 
-/** Returns the code of a document's pair in the tree of keys. The pairs stay in the order of their addresses.
+/**
+ * Returns the code of a document's pair in the tree of keys. The code holds bits of the entry's address above
+ * the document number, so the pairs are sorted by address.
  */
 static inline uint64_t bzd_document_code(const uint8_t *entry, uint32_t number) {
     return (uint64_t)((uintptr_t)entry >> 3) << 32 | number;

@@ -1,6 +1,9 @@
 #include "index/unique.h"
 
-/** The check of one unique field. Its tree is the real one, or a copy with the changes of a transaction. */
+/**
+ * The state of checking one unique field. `tree` is the field's tree, or a copy of it that includes the
+ * changes of a transaction.
+ */
 struct unique_check {
     const struct bzd_index *index;
     const struct bzd_field *field;

@@ -2,9 +2,9 @@
  * @file
  * @brief Keeps the inverted file (vector/ivf.h) of an approximate vector field in step with the entries.
  *
- * The field's tree says where each entry is. Its pairs have the address of an entry as their code, and the
+ * The field's tree maps each entry to its cell. Its pairs have the address of an entry as their code, and the
  * number of a cell in place of the entry. An entry with an irregular vector (vector/rotation.h) is in no
- * cell. It has an ordinary pair with the code 0, and every search measures it.
+ * cell. It has an ordinary pair with the code 0, and every search computes its distance.
  */
 #ifndef BZD_VECTORS_H
 #define BZD_VECTORS_H
@@ -23,7 +23,7 @@ struct bzd_vectors {
     struct bzd_ivf **ivf; /**< points to NULL while the field has no vectors */
     struct bzd_pairs **tree;
     struct bzd_pair_memory *memory;
-    uint64_t *changes; /**< is increased by the work done, counted as an equivalent number of changed pairs */
+    uint64_t *changes; /**< receives the work done, as an equivalent number of changed pairs */
 };
 
 /** Implements bzd_index_update() for the field. If it returns false, memory has run out, and the index must

@@ -254,8 +254,8 @@ __attribute__((cold)) bool bzd_view_keeps(struct bzd_indexes *all, const struct 
         return false;
     if (bzd_head_is_shared(bzd_heap_head(heap, root)))
         /*
-         * The root's other owner may not be a retired entry. It could then free the shared blocks while they
-         * are still counted in `retired_bytes`.
+         * The entry is retired, because the root's other owner may not be a retired entry. That owner could
+         * free the shared blocks while they are still counted in `retired_bytes`.
          */
         return true;
     all->newest_view->left_bytes += shared - inherited;
@@ -277,7 +277,7 @@ __attribute__((cold)) void bzd_view_retire(struct bzd_guard *guard, struct bzd_s
     struct bzd_store *store = all->lock.store;
     struct bzd_retired *retired = create_retired(all);
     if (retired == NULL)
-        return; /* The entry stays in its arena, and is freed with the arena. */
+        return; /* Without memory for a record, the entry is freed only with its arena. */
     retired->next = NULL;
     retired->shard = shard;
     retired->ref = ref;

@@ -16,9 +16,7 @@
 
 struct bzd_indexes;
 
-/**
- * The base-2 logarithm of the number of bits in a view's Bloom filter, and the most entries that it holds.
- */
+/** A view's Bloom filter has 2^BZD_VIEW_FILTER_LOG2 bits, and holds at most BZD_VIEW_FILTERED_MAX entries. */
 enum { BZD_VIEW_FILTER_LOG2 = 13, BZD_VIEW_FILTERED_MAX = 4096 };
 
 struct bzd_view {
@@ -67,14 +65,16 @@ blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const cha
                              struct bzd_listed_keys *listed);
 void bzd_view_close(struct bzd_view *view);
 
-/** Returns true if a code stands for a single word in a sorted WORD field. */
+/** Returns true if only one word has this code in a sorted WORD field. */
 static inline bool bzd_view_has_one_word(const struct bzd_view *view, const struct bzd_field *field,
                                          uint64_t code) {
     return bzd_code_is_whole_word(code) || (view->mixed[field - view->fields] & bzd_code_bit(code)) == 0;
 }
 
-/** Returns false if the key of an entry has expired at the time of the view. `field` is NULL or a field that
- * the entry stores, which must not have expired either. */
+/**
+ * Returns false if the key of an entry has expired at the time of the view. If `field` is not NULL, the entry
+ * must store that field, and the result is also false if the field has expired.
+ */
 bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry, const struct bzd_field *field);
 /** Works like bzd_view_is_live() for a document of the inverted index. */
 bool bzd_view_has_document(const struct bzd_view *view, uint32_t document, const struct bzd_field *field);
@@ -87,8 +87,8 @@ bool bzd_view_may_read(const struct bzd_indexes *all, const uint8_t *entry);
 
 /**
  * Returns true if an entry that is removed from its table must be *retired*, that is, kept alive for an open
- * view. Otherwise the entry can be freed, and the blocks that then belong only to retired entries no longer
- * count against the memory limit. The caller holds the index lock, and a view is open.
+ * view. Otherwise the entry can be freed. Any blocks that it has shared with retired entries alone then stop
+ * counting against the memory limit. The caller holds the index lock, and a view is open.
  */
 bool bzd_view_keeps(struct bzd_indexes *all, const struct bzd_shard *shard, bzd_ref ref, bzd_ref new_ref);
 

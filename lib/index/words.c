@@ -1,7 +1,6 @@
 #include "index/words.h"
 
-/** Returns true for the bytes of which the words of a text consist: `_`, letters, digits, and all that are
- * not ASCII. */
+/** Returns true if a byte can be part of a word in a text: `_`, a letter, a digit or a non-ASCII byte. */
 static inline bool is_in_word(unsigned byte) {
     static const uint64_t bits[] = {0x03FF000000000000, 0x07FFFFFE87FFFFFE, UINT64_MAX, UINT64_MAX};
     return (bits[byte / 64] >> byte % 64 & 1) != 0;
