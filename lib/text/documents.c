@@ -85,7 +85,11 @@ static bool drop_last_page(struct bzd_text_node *node, struct bzd_text_memory *m
 
 const uint8_t *bzd_documents_compact(struct bzd_documents *documents, struct bzd_text_memory *memory,
                                      uint64_t count, uint64_t words_max) {
-    enum { SPARSE_SHARE = 8 }; /* A move indexes a text again, so compaction waits until few are left. */
+    /*
+     * Moving a document indexes its text again, so compaction starts only when less than an eighth of the
+     * numbers are in use.
+     */
+    enum { SPARSE_SHARE = 8 };
     if (documents->gap == documents->end && count < documents->end / SPARSE_SHARE) {
         documents->gap = documents->first_free = 0;
         advance_gap(documents);

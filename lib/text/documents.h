@@ -6,8 +6,8 @@
  * maps the number to the key's entry and to the statistics that scores need. The numbers of removed documents
  * are reused.
  *
- * Memory and query costs depend on the highest number, so a sparse table is compacted. Compaction forgets the
- * list of unused numbers, and then moves the last document to the first gap until no gap is left.
+ * Memory and query costs depend on the highest number, so a sparse table is compacted. Compaction discards
+ * the free list of unused numbers, and then moves the last document to the first gap until no gap is left.
  */
 #ifndef BZD_DOCUMENTS_H
 #define BZD_DOCUMENTS_H
@@ -38,7 +38,7 @@ struct bzd_document_page {
 struct bzd_documents {
     struct bzd_text_node *root;
     uint32_t end;        /**< All numbers are below this one. */
-    uint32_t gap;        /**< the next unused number that compaction fills, and otherwise `end` */
+    uint32_t gap;        /**< the next unused number that compaction fills, or `end` if none is running */
     uint32_t first_free; /**< the head of the list of unused numbers, plus 1; 0 if the list is empty */
     uint64_t length;     /**< the sum of all lengths */
 };
@@ -82,9 +82,9 @@ bool bzd_documents_set(struct bzd_documents *documents, struct bzd_text_memory *
                        const uint8_t *entry, struct bzd_document_stats stats);
 
 /**
- * Does one step of compaction if the table needs it. `count` is the number of documents, and may be 0 only
- * if the table is zeroed. Returns NULL, or an entry of at most `words_max` words that the caller must remove
- * and add again to give it a lower number.
+ * Does one step of compaction if the table needs it. `count` is the number of documents, and may be 0 only if
+ * the table is zeroed. Returns NULL, or the entry of a document that has at most `words_max` words. The
+ * caller must remove that document and add it again, which gives it a lower number.
  */
 const uint8_t *bzd_documents_compact(struct bzd_documents *documents, struct bzd_text_memory *memory,
                                      uint64_t count, uint64_t words_max);

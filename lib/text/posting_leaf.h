@@ -28,7 +28,7 @@ enum {
     BZD_POSTING_DOCUMENT_SHIFT = 15,
 };
 
-/** A posting with its word. The tree is sorted by these. */
+/** A posting with its word, which together are the sort key of the tree. */
 struct bzd_posting_key {
     struct bzd_slice word;
     uint64_t posting;

@@ -4,10 +4,10 @@
 
 enum { WIDTH = BZD_TEXT_NODE_WIDTH, HEAD_SIZE = 16, PREFETCHED_BYTES = 768 };
 
-/** What an inner node knows about a child. */
+/** The first key and the posting count of a child, which an inner node stores. */
 struct summary {
     uint64_t head[2], posting; /* the `head` and `posting` of the child's first key */
-    uint64_t count;            /* the postings without BZD_POSTING_REPEATS */
+    uint64_t count;            /* the number of postings without BZD_POSTING_REPEATS */
 };
 
 struct inner {

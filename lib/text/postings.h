@@ -11,7 +11,7 @@
 
 #include "text/posting_leaf.h"
 
-/** This sorts after every posting of a word. */
+/** This value sorts after every posting of a word. */
 #define BZD_POSTING_END ((uint64_t)1 << (32 + BZD_POSTING_DOCUMENT_SHIFT))
 
 /** Finds the first posting that does not sort before the given one. It may belong to a later word. Returns

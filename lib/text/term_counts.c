@@ -31,7 +31,10 @@ static inline uint32_t *find_slot(const struct bzd_term_counts *counts, struct b
     }
 }
 
-/** Enlarges the hash table, and reserves room for the terms that fill half of it. */
+/**
+ * Enlarges the hash table, and reserves room for as many terms as fill half of the table. Returns false if
+ * there is no memory.
+ */
 static __attribute__((cold)) bool grow(struct bzd_term_counts *counts) {
     const size_t count = bzd_term_counts_size(counts), slots = count > 0 ? 8 * count : SLOTS_MIN;
     counts->slots.size = 0;

@@ -29,7 +29,7 @@ struct bzd_term_counts {
 
 void bzd_term_counts_init(struct bzd_term_counts *counts, const blitzdb_env *env,
                           const struct bzd_hash_key *hash_key);
-/** Forgets all words. It keeps small buffers unless `frees` is set. */
+/** Removes all words. Small buffers are kept for reuse unless `frees` is set. */
 void bzd_term_counts_clear(struct bzd_term_counts *counts, bool frees);
 
 /** Counts a word of at most ::BZD_WORD_SIZE_MAX bytes for version 0 or 1. All words of a field must come

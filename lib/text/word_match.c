@@ -18,8 +18,10 @@ static unsigned smaller(unsigned a, unsigned b) {
     return a < b ? a : b;
 }
 
-/* This is the algorithm of Wagner and Fischer. `row` has the distances between the part of the word that was
- * read and each prefix of the operand. */
+/*
+ * This is the algorithm of Wagner and Fischer. `row` holds the distance from the part of the word that has
+ * been read to each prefix of the operand.
+ */
 bool bzd_word_is_near(struct bzd_slice operand, unsigned distance, struct bzd_slice word,
                       size_t *dead_prefix_size_out) {
     uint32_t wanted[BZD_WORD_OPERAND_MAX];
@@ -62,7 +64,7 @@ bool bzd_word_matches(struct bzd_slice pattern, struct bzd_slice word) {
         } else if (symbol >= 0 && symbols[in_pattern + escapes] == bytes[in_word]) {
             in_pattern += 1 + escapes;
             in_word++;
-        } else if (after_star > 0) { /* The last star takes one more character. */
+        } else if (after_star > 0) { /* Backtrack, and let the last `*` match one more character. */
             next_character(word, &retry);
             in_pattern = after_star;
             in_word = retry;
