@@ -9,7 +9,7 @@
 #include "vector/simd.h"
 
 enum {
-    LEVEL_MAX = 15, /**< each query dimension has 4 bits, so a byte holds the sum of two rows */
+    LEVEL_MAX = 15, /**< the largest 4-bit level of a query dimension; the sum for two rows fits in a byte */
     ROWS_MAX = 512, /**< 16 bits can hold the sum of this many rows */
     AHEAD = 1024,   /**< the prefetch distance in bytes */
 };
@@ -95,7 +95,10 @@ void bzd_estimator_prepare(struct bzd_estimator *estimator, const float *centre,
     estimator->error = (1 + weight) * deviation * 0.77F * estimator->margin;
 }
 
-/* Each kernel looks up `count` rows, which is an even number, and adds the results for each slot. */
+/*
+ * Each kernel looks up the signs of `count` rows in the tables, and sums the results for each slot. `count`
+ * is even.
+ */
 
 static void sum_portable(const uint8_t *rows, const uint8_t *tables, size_t count, uint16_t sums_out[]) {
     for (unsigned slot = 0; slot < BZD_CODE_SLOTS; slot++) {

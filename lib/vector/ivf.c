@@ -76,8 +76,8 @@ static const uint8_t *as_entry(uint32_t number) {
 }
 
 /**
- * Rebuilds the directory, with the mean of all centres as its own centre. That makes the codes of the centres
- * most accurate.
+ * Rebuilds the directory, and uses the mean of all centres as the directory's own centre. That choice makes
+ * the codes of the centres most accurate. Returns false if memory runs out.
  */
 static bool renew_directory(struct bzd_ivf *ivf) {
     struct bzd_ivf_cell **all = ivf->cells->all;

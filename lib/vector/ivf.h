@@ -43,7 +43,7 @@ struct bzd_ivf {
     uint32_t recent; /**< the cell that was last changed */
     struct bzd_training training;
     /* Each of these arrays has the width of a point. */
-    float *point; /**< the point that bzd_ivf_add() adds */
+    float *point; /**< the input of bzd_ivf_add() */
     float *spare;
     float *means[2];  /**< the new centres that training is computing, not rotated yet */
     void *vectors[2]; /**< two buffers for a vector of the field, for the caller's use */

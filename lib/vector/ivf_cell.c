@@ -72,7 +72,10 @@ bool bzd_ivf_cell_add(struct bzd_ivf_cell **cell, struct bzd_ivf_space *space, c
     return true;
 }
 
-/** Returns the length of the longest residual, for which the old radius is an upper bound. */
+/**
+ * Returns the length of the longest residual in a cell. The search stops early at a residual that is as long
+ * as the old radius, because none can be longer.
+ */
 static float longest_residual(const struct bzd_ivf_cell *cell, size_t width) {
     float longest = 0;
     for (uint32_t at = 0; at < cell->count && longest < cell->radius; at++) {

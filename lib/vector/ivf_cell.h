@@ -13,7 +13,7 @@
 
 #include "vector/code_block.h"
 
-/** What all cells of a field have in common. */
+/** The allocator, the point width and the memory usage that all cells of a field share. */
 struct bzd_ivf_space {
     const blitzdb_env *env;
     size_t width;

@@ -142,8 +142,8 @@ static bool is_beyond(const struct bzd_ivf_probe *probe, float multiple) {
 /**
  * Returns true if the remaining cells probably have no neighbours. The constants were tuned on images, word
  * vectors and random data. While the centres are hardly farther away than the neighbours, the order of the
- * cells says little. The search then scans at least a tenth of the cells (a fifth for the inner product), and
- * continues for longer after it has last found a neighbour.
+ * cells is a poor guide to where the neighbours are. The search then scans at least a tenth of the cells (a
+ * fifth for the inner product), and continues for longer after it has last found a neighbour.
  */
 static bool has_converged(const struct bzd_ivf_probe *probe) {
     const size_t cells = probe->cells->all[0]->count;

@@ -3,9 +3,9 @@
  * @brief Searches one version of the cells for the points that are nearest to a query.
  *
  * The search scans the cells in the order of their centres' distances, in rounds. A round collects the
- * *candidates*: the points whose lower bound is within the distance of the farthest neighbour so far. The
- * caller takes the candidates in the order of their bounds, applies its filter, and reports their exact
- * distances.
+ * *candidates*, which are the points whose lower bound does not exceed the distance of the farthest neighbour
+ * so far. The caller takes the candidates in the order of their bounds, applies its filter, and reports their
+ * exact distances.
  *
  * The search ends when the most recently scanned cells have contributed almost none of the neighbours. It
  * therefore needs no tuning: it stops early on clustered data, and it scans everything if the data has no

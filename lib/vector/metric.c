@@ -110,7 +110,7 @@ static inline bzd_quad load_four(enum bzd_component type, const uint8_t *at) {
     const bzd_quad_bits sign = (bits > 0x7FFF) & INT32_MIN, rest = bits & 0x7FFF;
     if (type == BZD_BFLOAT16)
         return (bzd_quad)(sign | rest << 16);
-    /* This is the method of bzd_component_load(). */
+    /* This widens half-precision numbers in the same way as bzd_component_load(). */
     return (bzd_quad)(sign | (bzd_quad_bits)((bzd_quad)(rest << 13) * 0x1p112F) |
                       ((rest >= 0x7C00) & 0x7F800000));
 }

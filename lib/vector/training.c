@@ -73,7 +73,8 @@ static void add_to_means(struct bzd_ivf *ivf) {
 static bool open_cells(struct bzd_ivf *ivf, const struct bzd_ivf_cell *old) {
     const uint32_t *seen = ivf->training.seen;
     unsigned count = is_sparse(ivf, old) ? 0 : old->count > size_limit(ivf) / 4 * 3 ? 2 : 1;
-    if (seen[1] == 0 && count > 0) { /* The only cell is nearly empty, and keeps its centre. */
+    if (seen[1] == 0 && count > 0) {
+        /* The only cell has fewer than two points, so the new cell keeps its centre. */
         ivf->training.is_draining = true;
         return bzd_ivf_open_cell(ivf, old->centre);
     }
