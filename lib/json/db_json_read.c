@@ -30,7 +30,10 @@ static blitzdb_status begin_reading(struct bzd_reading *reading, const blitzdb *
     return BLITZDB_NOT_FOUND;
 }
 
-/** For a large document, switches from the key's lock to a read view before work that may read all of it. */
+/**
+ * Prepares for work that may read the whole document. If the document is large, this switches from the key's
+ * lock to a read view.
+ */
 static void expect_long_work(struct bzd_reading *reading) {
     bzd_reading_expect(reading, bzd_value_count(&reading->value));
 }

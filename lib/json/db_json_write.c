@@ -8,8 +8,8 @@
 #include "json/update.h"
 
 /**
- * The indexes in the request's array of elements. The arguments are passed this way so that a batch copies
- * them.
+ * The positions of the arguments in the `elements` of a request. The arguments are passed as elements so that
+ * a batch copies them.
  */
 enum { OPERATION, PATH, VALUES, ELEMENT_COUNT };
 
@@ -91,7 +91,10 @@ static void prefetch_bucket(const blitzdb *db, struct bzd_slice key, const blitz
         return;
     bzd_probe_begin(&probe, bzd_shard_table(shard, keyspace), hash);
     bzd_rwlock_read_release(&shard->lock);
-    /* The compiler drops a probe that is never used, together with its own prefetch. */
+    /*
+     * The bucket is prefetched again, because the compiler removes the unused probe together with its
+     * prefetch.
+     */
     bzd_prefetch(probe.bucket);
 }
 

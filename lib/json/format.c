@@ -62,7 +62,7 @@ uint8_t *bzd_json_put_head(uint8_t *to, unsigned kind, size_t size) {
 }
 
 static uint8_t *put_double(uint8_t *to, double number) {
-    /* The components of embeddings are usually floats, which then take half the room. */
+    /* A double that equals a float is stored in half the space. That is common in embeddings. */
     const float narrow = number > -3e38 && number < 3e38 ? (float)number : 0;
     uint32_t bits;
     memcpy(&bits, &narrow, sizeof bits);

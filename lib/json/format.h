@@ -67,7 +67,7 @@ enum {
     BZD_JSON_FIRST_MEMBER = 2, /**< the lowest number in the key of a member's row */
 };
 
-/** Where a value is stored. It stays valid while other runs, or later rows of its own run, change. */
+/** The location of a value. It stays valid when other runs, or later rows of the value's own run, change. */
 struct bzd_json_address {
     uint64_t run, number; /**< the key of its row */
     uint32_t skip;        /**< the number of earlier rows with that key */
@@ -79,13 +79,13 @@ struct bzd_json_node {
     uint8_t kind;      /**< a ::blitzdb_json_kind up to OBJECT */
     uint8_t depth;     /**< the number of containers around it */
     uint8_t row_depth; /**< the depth of the outermost value of its row */
-    uint8_t head_size; /**< the bytes between the start of the value and `data` */
-    uint32_t size;     /**< the bytes at `data` */
+    uint8_t head_size; /**< the size of the tag and length that precede `data` */
+    uint32_t size;     /**< the number of bytes at `data` */
     const uint8_t *data;
     union {
-        int64_t integer; /**< of an INTEGER, the bits of an UNSIGNED, or 0 or 1 for a BOOLEAN */
-        double real;     /**< of a DOUBLE */
-        uint64_t run; /**< of a STRING, ARRAY or OBJECT: the run with its content, or 0 if that is `data` */
+        int64_t integer; /**< the value of an INTEGER, the bits of an UNSIGNED, or 0 or 1 for a BOOLEAN */
+        double real;     /**< the value of a DOUBLE */
+        uint64_t run;    /**< the run of a STRING, ARRAY or OBJECT, or 0 if its content is at `data` */
     };
     const struct bzd_tree *tree; /**< NULL for a value outside a document */
     struct bzd_json_address address;

@@ -83,7 +83,7 @@ size_t bzd_json_next_numbers(struct bzd_json_children *children, double numbers_
 
 /**
  * Returns true if two values are equal. The order of members does not matter, and 1 differs from 1.0. The
- * time depends on the size of `a`, however large `b` is.
+ * running time depends on the size of `a`, however large `b` is.
  */
 bool bzd_json_equal(const struct bzd_json_node *a, const struct bzd_json_node *b);
 

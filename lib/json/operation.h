@@ -27,7 +27,7 @@ struct bzd_json_target {
     int64_t result;
     size_t text_offset, text_size; /**< the text of a popped element, in the editing's `taken` */
     bool is_changed;
-    bool is_hidden; /**< It is skipped, because a match that contains it is removed. */
+    bool is_hidden; /**< The target is skipped, because a match that contains it is removed. */
 };
 
 /** The effect of an operation on the matched value. */

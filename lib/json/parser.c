@@ -35,7 +35,7 @@ struct parser {
     struct bzd_slice string; /**< the last string or name */
 };
 
-/** What is known about the names of the object that is being packed. */
+/** The state for detecting duplicate names in the object that is being packed. */
 struct names {
     size_t begin; /**< the offset of its first member */
     size_t count;
@@ -300,7 +300,10 @@ static inline const uint8_t *read_member(struct parser *parser, const uint8_t *a
                                   : refuse(parser, BLITZDB_JSON_EXPECTED_COLON, at);
 }
 
-/** Reads the children of an object, or of an array if `names` is NULL. Returns the closing bracket. */
+/**
+ * Reads the children of an object, or of an array if `names` is NULL. Returns the position of the closing
+ * bracket.
+ */
 static inline const uint8_t *read_children(struct parser *parser, const uint8_t *at, struct names *names) {
     const char closing = names != NULL ? '}' : ']';
     if (is_at(parser, at, closing))
@@ -322,9 +325,11 @@ static inline const uint8_t *read_children(struct parser *parser, const uint8_t 
 __attribute__((noinline)) static const uint8_t *read_container(struct parser *parser, const uint8_t *at) {
     const unsigned kind = *at == '{' ? BLITZDB_JSON_OBJECT : BLITZDB_JSON_ARRAY;
     struct bzd_buffer *packed = parser->packed;
-    /* A packed value is less than four times the size of its text, so a 16-bit size is enough if little text
-     * remains. This much space is reserved for the head (tag and size), and the content is moved if the
-     * actual head is shorter. */
+    /*
+     * This reserves space for the head (tag and size). The content is moved later if the actual head is
+     * shorter. A packed value is less than four times the size of its text, so a 16-bit size is enough if
+     * little text remains.
+     */
     const size_t head_size = parser->end - at <= UINT16_MAX / 4 ? 3 : BZD_JSON_HEAD_MAX;
     struct names names = {0};
     if (parser->depth == parser->options.depth_max)

@@ -5,7 +5,7 @@
 #include "json/number_text.h"
 #include "json/path_regex.h"
 
-/** The work that checking all regular expressions of one path may take. */
+/** The limit on the work of validating all regular expressions of one path. */
 enum { REGEX_WORK_MAX = 1 << 20 };
 
 struct compiler {

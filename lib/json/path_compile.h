@@ -26,17 +26,17 @@
 #include "base/bytes.h"
 
 enum {
-    BZD_JSON_PATH_SIZE_MAX = 16384, /**< bytes of text */
-    BZD_JSON_PATH_STEPS_MAX = 256,  /**< consecutive steps */
-    BZD_JSON_PATH_NESTING_MAX = 16, /**< levels of nested filters and parentheses */
-    BZD_JSON_PATH_INLINE_TERMS = 8, /**< terms that need no allocation */
+    BZD_JSON_PATH_SIZE_MAX = 16384, /**< the limit on the bytes of a path's text */
+    BZD_JSON_PATH_STEPS_MAX = 256,  /**< the limit on consecutive steps */
+    BZD_JSON_PATH_NESTING_MAX = 16, /**< the limit on nested filters and parentheses */
+    BZD_JSON_PATH_INLINE_TERMS = 8, /**< the number of terms that need no allocation */
 };
 
 enum bzd_json_term_kind {
     /* Steps. */
-    BZD_JSON_TERM_NAME,     /**< `text` and `size` */
-    BZD_JSON_TERM_INDEX,    /**< `integer`, from the end if it is negative */
-    BZD_JSON_TERM_SLICE,    /**< `range`, and the stride in `size` */
+    BZD_JSON_TERM_NAME,     /**< selects the member named by `text` and `size` */
+    BZD_JSON_TERM_INDEX,    /**< selects the element at `integer`, from the end if it is negative */
+    BZD_JSON_TERM_SLICE,    /**< selects the elements in `range`, with the stride in `size` */
     BZD_JSON_TERM_WILDCARD, /**< selects every child */
     BZD_JSON_TERM_DESCENT,  /**< selects the value and all of its descendants */
     BZD_JSON_TERM_UNION,    /**< has names, indexes and slices as children */
@@ -48,7 +48,7 @@ enum bzd_json_term_kind {
     /* Operands. */
     BZD_JSON_TERM_CURRENT, /**< has steps as children */
     BZD_JSON_TERM_ROOT,    /**< has steps as children */
-    BZD_JSON_TERM_STRING,  /**< `text` and `size` */
+    BZD_JSON_TERM_STRING,  /**< a literal in `text` and `size` */
     BZD_JSON_TERM_INTEGER,
     BZD_JSON_TERM_UNSIGNED, /**< the bits of a number above INT64_MAX in `integer` */
     BZD_JSON_TERM_REAL,

@@ -318,7 +318,9 @@ static bool advance(const struct regex *regex, struct threads *threads, int32_t 
     return false;
 }
 
-/* Inlining would put the large arrays into every frame of a recursive caller. */
+/*
+ * This function is not inlined, because its large arrays would then be in every frame of a recursive caller.
+ */
 __attribute__((noinline)) blitzdb_status bzd_json_regex_search(struct bzd_slice pattern,
                                                                struct bzd_slice text, int64_t *work) {
     if (pattern.size == 0)

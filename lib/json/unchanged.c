@@ -4,8 +4,9 @@
 #include "json/traversal.h"
 
 enum {
-    FIRST_WIDTH = 64, /* A search for a run begins with this many children of each container. */
-    STEPS_MIN = 4096, /* All searches may read this many values and rows, plus the length of the value. */
+    FIRST_WIDTH = 64, /* the number of children per container that a search for a run reads at first */
+    /* The work limit of all searches, in values and rows; the value's length is added to it. */
+    STEPS_MIN = 4096,
 };
 
 struct run_search {
@@ -15,7 +16,7 @@ struct run_search {
     uint64_t run;      /**< the run that was searched last */
     int64_t steps_left;
     size_t width;                     /**< the number of children of each container that are searched */
-    bool has_skipped;                 /**< a container has more children than that */
+    bool has_skipped;                 /**< some container has more than `width` children */
     struct bzd_json_common_ends ends; /**< `head` is SIZE_MAX until a changed child has been found. */
 };
 
@@ -42,8 +43,9 @@ static bool refers_to_run(struct run_search *search, const struct bzd_json_node 
 }
 
 /**
- * Returns true if `search->run` is found outside the value. The search is repeated with a growing width, so
- * that one long container cannot use up the steps before the starts of the others have been searched.
+ * Returns true if `search->run` is found outside the value. The search reads only the first `width` children
+ * of each container, and is repeated with a growing width. One long container therefore cannot use up the
+ * work limit before the other containers have been tried.
  */
 static bool is_elsewhere(struct run_search *search) {
     for (search->width = FIRST_WIDTH;; search->width *= 4) {
@@ -69,7 +71,7 @@ static uint64_t run_at(const struct bzd_tree *tree, uint64_t rank) {
     return row.run & ~(uint64_t)1;
 }
 
-/** Shortens the common ends of the value, so that they exclude the child at a rank of a gap. */
+/** Shortens the common ends of the value, so that they exclude the child whose row has the rank `rank`. */
 static void exclude_child(struct bzd_json_common_ends *ends, const struct row_gap *gap, uint64_t rank) {
     const uint64_t before = rank - gap->children_begin, after = gap->children_end - 1 - rank;
     ends->head = before < ends->head ? before : ends->head;
@@ -77,8 +79,9 @@ static void exclude_child(struct bzd_json_common_ends *ends, const struct row_ga
 }
 
 /**
- * Returns true if it can prove that no row of a gap belongs to the runs of the value, apart from the rows of
- * its own children. Run 0 holds the root, so it is never one of the value's runs.
+ * Returns true if no row of a gap can belong to the value, apart from the rows of the value's direct
+ * children. Those children are excluded from `search->ends`. Run 0 holds the root, so it is never one of the
+ * value's runs.
  */
 static bool misses_value(struct run_search *search, const struct row_gap *gap) {
     for (uint64_t rank = gap->begin; rank < gap->end; rank++) {

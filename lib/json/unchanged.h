@@ -18,8 +18,9 @@ struct bzd_json_common_ends {
 
 /**
  * Returns true if `before`, a value in the document `old_root`, is known to equal `after`. False means only
- * that the values have to be compared. The result is false for small values, if finding a changed run would
- * take more steps than the value has children, after large edits, and if memory runs out.
+ * that the values have to be compared. The result is false for small values, after large edits, and if memory
+ * runs out. It is also false if locating the changed runs exceeds a work limit, which grows with the length
+ * of the value.
  *
  * If the value is a container of which only some children have to be compared, the function returns false and
  * sets `ends_out`. Otherwise it leaves `ends_out` alone.

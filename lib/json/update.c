@@ -128,9 +128,10 @@ static bool has_targets(const struct update *update, const struct bzd_json_node 
 static enum bzd_json_effect rewrite(struct update *update, const struct bzd_json_node *node, bool is_member);
 
 /**
- * Finds the child of a container that holds the next target, and the offset of its name, or else of its
- * value. Only DELETE and MERGE need the name, because they can remove a member. For other operations, a
- * direct child that is itself the target is used without a search.
+ * Finds the child of a container that holds the next target. `begin_out` receives the offset at which the
+ * child begins, including the name of a member. Only DELETE and MERGE need that name, because they can remove
+ * a member. For other operations, a direct child that is itself the target is used without a search, and the
+ * offset is that of its value.
  */
 static bool find_child(const struct update *update, struct bzd_json_children *children, size_t *begin_out,
                        struct bzd_json_node *child_out) {
@@ -349,7 +350,7 @@ blitzdb_status bzd_json_update(struct bzd_editing *editing, const struct bzd_jso
     const bool is_root = path->step_count == 0, is_there = editing->value.trees->root != 0;
     if (!is_there && !(is_root && operation->number <= BLITZDB_JSON_MERGE))
         return BLITZDB_NOT_FOUND;
-    struct update update; /* It is large, so each field is set only when needed. */
+    struct update update; /* The structure is large, so each member is set only when needed. */
     update.operation = operation;
     update.original = editing->value.trees[0];
     update.list = targets;
