@@ -102,7 +102,7 @@ static void add_sort_key(struct bzd_columns *columns, size_t column, int32_t ord
     columns->sort_keys[at] = (struct bzd_sort_key){column, order, field != NULL ? &field->is : NULL};
 }
 
-/** Returns true if a query is sorted by its scores, provided that no column gives an order. */
+/** Returns true if the query is to be sorted by score when no column specifies an order. */
 static bool is_ranked(const struct bzd_execution *execution) {
     return (execution->query.flags & BLITZDB_QUERY_RANKED) != 0 && execution->query.nearest == 0 &&
            execution->text != NULL && execution->text->root->has_score;

@@ -7,13 +7,15 @@
 
 #include "query/execution.h"
 
-/** Works like blitzdb_query_execute(), with an `execution` that the caller owns and `fn` may therefore use.
- */
+/** Works like blitzdb_query_execute(), but the caller supplies `execution`, so that `fn` can use it. */
 blitzdb_status bzd_query_execute(struct bzd_execution *execution, blitzdb *db, const blitzdb_query *query,
                                  blitzdb_row_fn fn, void *user);
 
-/* These are the two parts of bzd_query_execute(), for a caller that needs to see the index before it fills in
- * the rest of the query. If the first returns BLITZDB_OK, the caller must call bzd_execution_end(). */
+/*
+ * bzd_query_begin() and bzd_query_run() are the two parts of bzd_query_execute(). They are for a caller that
+ * needs to see the index before it fills in the rest of the query. If bzd_query_begin() returns BLITZDB_OK,
+ * the caller must call bzd_execution_end().
+ */
 blitzdb_status bzd_query_begin(struct bzd_execution *execution, blitzdb *db, const blitzdb_query *query);
 void bzd_query_run(struct bzd_execution *execution, blitzdb_row_fn fn, void *user);
 

@@ -151,7 +151,10 @@ void *bzd_execution_grow(struct bzd_execution *execution, const void *items, siz
     return grown != NULL && count > 0 ? memcpy(grown, items, count * size) : grown;
 }
 
-/** Each block is preceded by a word with its size, so that the block can be copied when it grows. */
+/**
+ * Reallocates a block in the arena. Each block is preceded by a word with its size, so that the block can be
+ * copied when it grows.
+ */
 static void *arena_realloc(void *execution, void *memory, size_t size) {
     uint64_t *block = bzd_execution_alloc(execution, size / sizeof *block + 2, sizeof *block);
     if (block == NULL)

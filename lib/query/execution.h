@@ -68,8 +68,10 @@ const struct bzd_field *bzd_execution_field(const struct bzd_execution *executio
 
 void bzd_execution_read_clock(struct bzd_execution *execution);
 
-/** Counts work, and now and then checks the deadline and the cancel callback. Returns false if the query has
- * failed. */
+/**
+ * Counts work, and checks the deadline and the cancel callback after every BZD_STEPS_PER_CLOCK steps. Returns
+ * false if the query has failed.
+ */
 static inline bool bzd_execution_step(struct bzd_execution *execution, uint64_t steps) {
     execution->steps += steps;
     if (execution->steps >= BZD_STEPS_PER_CLOCK)

@@ -5,9 +5,9 @@
 #include "base/prefetch.h"
 
 enum {
-    PREFETCH_BYTES = 8192,     /* how far prefetching runs ahead of the distance computation */
-    PREFETCH_VECTORS_MAX = 16, /* the maximum of that distance, in vectors */
-    ANCHOR_END = 32, /* with a typical key, where the reference to a hash's pages ends in its entry */
+    PREFETCH_BYTES = 8192,     /* the prefetch distance in bytes */
+    PREFETCH_VECTORS_MAX = 16, /* the largest prefetch distance, in vectors */
+    ANCHOR_END = 32, /* the offset in a typical entry at which the reference to the hash's pages ends */
 };
 
 /** Sets the vector or point from which to measure. Returns an error text, or NULL on success. */
@@ -111,7 +111,8 @@ prefetch_vectors(const blitzdb_field *field, const struct bzd_slice blocks[], un
  * keep the memory busy. */
 static void measure_vectors(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
                             uint64_t keys, double distances_out[]) {
-    const struct bzd_field field = *measure->field; /* A local copy need not be reloaded after stores. */
+    /* The compiler need not reload a local copy after each store. */
+    const struct bzd_field field = *measure->field;
     const unsigned lead = field.is.size > PREFETCH_BYTES / PREFETCH_VECTORS_MAX
                               ? 1 + PREFETCH_BYTES / field.is.size
                               : PREFETCH_VECTORS_MAX;

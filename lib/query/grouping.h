@@ -54,7 +54,7 @@ bool bzd_grouping_reads_entries(const struct bzd_grouping *grouping, const struc
 
 /** Adds keys to their groups. It is a ::bzd_key_batch_fn. */
 bool bzd_grouping_take(void *user, struct bzd_key_batch *batch, uint64_t keys);
-/** Sets all counts directly. This replaces the scan if no column has a field. */
+/** Sets the count of every column of the single group. This replaces the scan if no column has a field. */
 void bzd_grouping_take_count(struct bzd_grouping *grouping, uint64_t count);
 
 void bzd_grouping_read(const struct bzd_grouping *grouping, const struct bzd_row_group *group, size_t index,

@@ -165,7 +165,7 @@ static bool count_keys(void *count, struct bzd_key_batch *batch, uint64_t keys) 
     return true;
 }
 
-/** Counts the matches among the keys with the earliest deadlines. */
+/** Counts the matches among the `due_count` keys that have the earliest expiry times. */
 static uint64_t count_due(const struct bzd_index_scan *outer, uint64_t due_count) {
     uint64_t count = 0;
     scan_range(&(struct bzd_index_scan){outer->execution, outer->root, count_keys, .user = &count},
@@ -196,8 +196,10 @@ uint64_t bzd_index_scan_count(const struct bzd_index_scan *scan) {
     return not_due + count_due(scan, due_count);
 }
 
-/** Returns a predicate on `field` that every key must pass, or NULL. Inlining the recursion would only add
- * code. */
+/**
+ * Returns a predicate on `field` that every match must satisfy, or NULL. The function is not inlined, because
+ * inlining the recursion would only add code.
+ */
 static __attribute__((noinline)) const struct bzd_plan *test_of(const struct bzd_plan *whole,
                                                                 const struct bzd_field *field) {
     const struct bzd_plan *test = whole->field == field ? whole : NULL;

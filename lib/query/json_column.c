@@ -110,7 +110,10 @@ struct value_search {
     blitzdb_datum *datum;
 };
 
-/** As in the index, null is never a value, and a declared field has only values of its own kind. */
+/**
+ * Stores a node as the result and returns CANCELED, if the node counts as a value of the field. As in the
+ * index, null is never a value, and a declared field has only values of its own kind.
+ */
 static blitzdb_status show_if_value(void *user, const struct bzd_json_node *node) {
     const struct value_search *search = user;
     if (search->field->takes_any_kind ? node->kind == BLITZDB_JSON_NULL

@@ -28,7 +28,7 @@ void bzd_key_batch_load(struct bzd_key_batch *batch, uint64_t keys, bool with_fi
 
 static uint64_t read_hashes(const struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field,
                             struct bzd_slice *restrict bytes_out) {
-    const struct bzd_field copy = *field; /* A local copy need not be reloaded after stores. */
+    const struct bzd_field copy = *field; /* The compiler need not reload a local copy after each store. */
     for (uint64_t left = keys; left != 0;) {
         unsigned i = bzd_key_batch_next(&left);
         bzd_key_batch_prefetch(batch, i + BZD_KEY_BATCH_MAX, sizeof(bzd_ref));
@@ -56,8 +56,8 @@ static uint64_t read_structs(const struct bzd_key_batch *batch, uint64_t keys, s
 }
 
 /**
- * Returns the documents that have a value for a field, and stores the first value of each in the arrays that
- * are not NULL. Unless the bytes are wanted, the values share one buffer.
+ * Returns those of `keys` whose document has a value for a field. It stores the first value of each in the
+ * output arrays that are not NULL. If `bytes_out` is NULL, all values are read into one reused buffer.
  */
 static __attribute__((noinline)) uint64_t read_documents(struct bzd_key_batch *batch, uint64_t keys,
                                                          const struct bzd_field *field,

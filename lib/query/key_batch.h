@@ -41,9 +41,9 @@ static inline uint64_t bzd_key_batch_first(unsigned count) {
 }
 
 /**
- * Prefetches the entry of the pair at `index`, if that pair exists. It covers a key of typical size and the
- * first `bytes` bytes of the value. The function must be inlined, or the compiler removes it as having no
- * effect.
+ * Prefetches the entry of the pair at `index`, if that pair exists. The prefetch covers a key of typical size
+ * and the first `bytes` bytes of the value. The function must be inlined, or the compiler removes it as
+ * having no effect.
  */
 static inline __attribute__((always_inline)) void bzd_key_batch_prefetch(const struct bzd_key_batch *batch,
                                                                          unsigned index, size_t bytes) {

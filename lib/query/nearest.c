@@ -47,7 +47,7 @@ static bool examine(struct bzd_index_scan *scan, uint64_t count) {
 
 /**
  * Checks the first `count` candidates, and computes the distances of those that have not expired and match
- * the filter. Returns their number.
+ * the filter. Returns the number of such matches.
  */
 static unsigned check_taken(struct nearest *nearest, unsigned count) {
     struct bzd_key_batch batch;
@@ -89,7 +89,7 @@ static bool probe_cells(struct nearest *nearest) {
     return true;
 }
 
-/** Measures the vectors that are in no cell (index/vectors.h). */
+/** Computes the distances of the irregular vectors, which are in no cell (index/vectors.h). */
 static void check_irregular(struct nearest *nearest) {
     const struct bzd_pairs *tree = bzd_execution_tree(nearest->scan.execution, nearest->measure->field);
     const uint64_t count = bzd_pairs_rank(tree, 1);

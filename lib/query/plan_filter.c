@@ -57,8 +57,10 @@ static uint64_t select_by_values(const struct bzd_plan *test, const struct bzd_f
     return passed;
 }
 
-/** Evaluates one predicate. If it were inlined, its array would be on the stack once for each level of the
- * filter. */
+/**
+ * Evaluates one predicate. The function is not inlined, because its array would then be on the stack once for
+ * each level of the filter.
+ */
 static __attribute__((noinline)) uint64_t select_by_test(const struct bzd_plan *test,
                                                          struct bzd_key_batch *batch, uint64_t keys) {
     union {

@@ -8,7 +8,7 @@ enum {
     DEPTH_MAX = 64,
     COMPARED_MAX = 64,  /* at most this many parts of an AND or OR are compared with each other */
     LIST_PARTS_MIN = 8, /* an OR of this many parts gets a hash table of their values */
-    LOADED_EARLY = 8,   /* the entries that are prefetched while the candidates are counted */
+    LOADED_EARLY = 8,   /* the number of entries that are prefetched while candidates are counted */
     /* the number of leading bytes of a word that determine the order of its 64-bit index code */
     ORDERED_BYTES = 4,
 };
@@ -252,7 +252,7 @@ static bool is_predicate(const blitzdb_filter *filter) {
 
 static bool is_complete(const blitzdb_filter *filter) {
     if (filter->test == 0 || filter->test > BLITZDB_TEST_WEIGHT ||
-        filter->flags >= 2 * BLITZDB_FILTER_SKIP_STOP_WORDS) /* That is the highest flag. */
+        filter->flags >= 2 * BLITZDB_FILTER_SKIP_STOP_WORDS) /* SKIP_STOP_WORDS is the highest flag. */
         return false;
     return is_predicate(filter) ? filter->field != NULL : filter->parts != NULL || filter->part_count == 0;
 }
@@ -294,7 +294,7 @@ static bool add_to_values(struct bzd_execution *execution, struct bzd_plan *any,
     uint64_t at = hash;
     struct bzd_lookup_slot *slot = bzd_lookup_table_next(&any->values, hash, &at);
     const struct bzd_plan *other = slot->item;
-    if (other != NULL) /* Handles a duplicate value or a hash collision. */
+    if (other != NULL) /* A duplicate value is already in the table, but a hash collision is not. */
         return other->low == part->low &&
                (part->words == NULL || bzd_slice_equal(other->words->operand, part->words->operand));
     *slot = (struct bzd_lookup_slot){hash, part};

@@ -15,7 +15,10 @@
 #include "query/lookup_table.h"
 #include "query/text_term.h"
 
-/** As a cost, this means that no tree helps. As a count, it means that the keys must be examined. */
+/**
+ * As a cost, this value means that no tree can supply the candidates. As a count, it means that the keys must
+ * be examined to count the matches.
+ */
 #define BZD_UNKNOWN UINT64_MAX
 
 struct bzd_plan {
@@ -26,7 +29,7 @@ struct bzd_plan {
     bool has_duplicates; /**< a key may be a candidate more than once */
     bool has_text;       /**< this plan or one of its parts uses the inverted index */
     bool is_listed;      /**< this is the root, and its candidates are the keys that the query lists */
-    bool has_score;      /**< it uses the inverted index outside of any NOT */
+    bool has_score;      /**< the plan uses the inverted index outside of any NOT */
     /* These members describe a predicate. */
     bool is_exact;     /**< every candidate matches */
     bool is_in_values; /**< the predicate is found through the `values` of its parent */

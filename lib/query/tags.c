@@ -89,7 +89,7 @@ bool bzd_tags_take_from_tree(struct bzd_tags *tags) {
             return false;
         if (!has_code(tags, pair.code)) {
             if (++examined > execution->query.effort && execution->query.effort != 0)
-                return false; /* An expired key counts once for each word here, but only once in a scan. */
+                return false; /* A scan counts an expired key only once, and not once for each word. */
             if (!bzd_view_is_live(view, pair.entry, tags->field)) {
                 run = (struct bzd_pair_run){run.pairs + 1, run.rank + 1, run.count - 1};
                 if (run.count == 0 && run.rank < bzd_pairs_count(tree))

@@ -7,7 +7,7 @@ enum {
     RANGE_POSTINGS = 2048, /* the expected number of candidates in a range of documents */
     SEEK_POSTINGS = 64,    /* Finding a word costs about as much as reading this many postings. */
     LOOKUP_POSTINGS = 8,   /* One candidate from a field's tree costs as much as this many postings. */
-    FORMS_MANY = 8,        /* The matches of a term with more forms may be cached. */
+    FORMS_MANY = 8,        /* The matches of a term with more forms than this may be cached. */
     BEST_MAX = 4096,       /* If a query wants at most this many rows, low scores are dropped early. */
 };
 
@@ -42,8 +42,10 @@ static unsigned fill_batch(const struct bzd_hits *hits, size_t at, size_t end, s
     return count;
 }
 
-/** Keeps those hits from the position `first` on whose entries pass a plan. If this were inlined, its batch
- * would be on the stack once for each level of the filter. */
+/**
+ * Keeps those hits from the position `first` on whose entries match a plan. The function is not inlined,
+ * because its batch would then be on the stack once for each level of the filter.
+ */
 static __attribute__((noinline)) void keep_by_entries(struct bzd_hits *hits, size_t first,
                                                       const struct bzd_plan *plan) {
     struct bzd_key_batch batch;
@@ -147,7 +149,7 @@ static void score_condition(struct bzd_hits *hits, size_t first, const struct bz
 }
 
 static void push_and(struct bzd_hits *hits, const struct bzd_plan *all, struct bzd_hit_scope candidates) {
-    static const float score_max = 1e20F; /* Nested weights must not overflow. */
+    static const float score_max = 1e20F; /* This cap keeps nested weights from overflowing. */
     const struct bzd_plan *rarest = all->parts, *end = all->parts + all->part_count;
     const size_t first = hits->top;
     for (const struct bzd_plan *part = all->parts; part < end; part++)
@@ -190,7 +192,8 @@ static void push_or(struct bzd_hits *hits, const struct bzd_plan *any, struct bz
 
 /** Pushes the candidates that match a plan, with their scores. */
 static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct bzd_hit_scope candidates) {
-    struct bzd_plan *state = (struct bzd_plan *)(uintptr_t)plan; /* Only its cache and `seeks` change. */
+    /* Only the plan's cache and `seeks` are changed. */
+    struct bzd_plan *state = (struct bzd_plan *)(uintptr_t)plan;
     const size_t first = hits->top;
     if (plan->cost == 0 || !bzd_execution_step(hits->execution, 1))
         return;
@@ -287,8 +290,9 @@ static void keep_best(struct bzd_hits *hits, size_t first, float *best, size_t c
             hits->all[hits->top++] = hits->all[i];
 }
 
-/** Passes the hits from the position `first` on to the receiver of a scan. Returns false if the scan must
- * end. */
+/**
+ * Passes the hits from the position `first` on to the scan's callback. Returns false if the scan must end.
+ */
 static bool emit_hits(struct text_search *search, struct bzd_index_scan *scan, size_t first) {
     struct bzd_key_batch batch;
     const size_t end = search->hits.top;

@@ -101,7 +101,7 @@ static bool skip_prefix(const struct bzd_text_node *postings, struct bzd_posting
 
 /**
  * Adds the words of the dictionary that pass a test. A word that was truncated in the dictionary is added
- * unless its prefix rules it out, and the document's text decides later.
+ * unless its prefix rules it out. Such a word is later checked against the document's text.
  */
 static void add_matches(struct bzd_execution *execution, struct bzd_term *term, struct bzd_word_test *test,
                         uint64_t fields) {

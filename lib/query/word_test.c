@@ -135,9 +135,9 @@ bool bzd_word_test_value(struct bzd_execution *execution, struct bzd_word_test *
     if (is_phrase && test->operand.size == 0)
         return value.size == 0 && (field->flags & BLITZDB_FIELD_INDEX_EMPTY) != 0;
     /*
-     * If a phrase match that starts at a stop word fails, matches that start later in the same run of stop
-     * words fail too, and are skipped. Trying them would be slow only if they skip stop words, so this
-     * shortcut is used only if the failed match has skipped some.
+     * This flag skips hopeless start positions. If a phrase match that starts at a stop word fails, every
+     * match that starts later in the same run of stop words fails too. Trying those matches is slow only if
+     * they skip stop words, so the flag is set only if the failed match has skipped some.
      */
     bool is_in_failed_run = false;
     for (size_t at = 0; bzd_words_next(field, value, &at, &word) && bzd_execution_step(execution, 1);) {

@@ -12,7 +12,7 @@ struct bzd_word_test {
     const blitzdb_filter *filter;
     struct bzd_slice operand; /**< the filter's `value`, case-folded if the field ignores case */
     unsigned distance;        /**< the edit distance of FUZZY */
-    size_t dead_prefix_size;  /**< as bzd_word_is_near() set it for the latest word */
+    size_t dead_prefix_size;  /**< the `dead_prefix_size_out` of the latest bzd_word_is_near() */
     uint8_t *folded;          /**< a buffer for a case-folded word */
     size_t capacity;
 };
