@@ -102,7 +102,10 @@ static void words(struct bzd_reader *reader) {
     bzd_reader_join(reader, first, BLITZDB_TEST_AND);
 }
 
-/** Pushes words that were in quotes. They are not stemmed, and may have stop words between them. */
+/**
+ * Pushes the filter for a quoted phrase. Its words are not stemmed, and a match may have stop words between
+ * them.
+ */
 static void push_quoted(struct bzd_reader *reader, struct bzd_token text) {
     const uint64_t fields = text.size > 0 ? reader->fields : bzd_reader_require_empty(reader, reader->fields);
     blitzdb_filter filter = {
@@ -121,7 +124,7 @@ static void phrase(struct bzd_reader *reader) {
 
 /* ---- Fields ---- */
 
-/** Redis OM writes single quotes where it means parentheses. */
+/** Reads an expression in single quotes, which the Redis OM client writes in place of parentheses. */
 static void quoted_expression(struct bzd_reader *reader) {
     struct bzd_token inner = bzd_reader_until(reader, "'");
     if (!bzd_reader_expect(reader, "'"))

@@ -115,8 +115,10 @@ static inline uint64_t bzd_reader_bit(const struct bzd_reader *reader, const bli
 /** Reads `w'pattern'` into `pattern_out` if it follows. */
 bool bzd_reader_accept_pattern(struct bzd_reader *reader, struct bzd_token *pattern_out);
 
-/** Returns the test for a word with stars around it, and turns the word into a pattern if that test needs
- * one. */
+/**
+ * Returns the test for a word that may have a `*` before or after it. A leading `*` needs a pattern test, so
+ * the word is then replaced with that pattern.
+ */
 uint32_t bzd_reader_affix_test(struct bzd_reader *reader, bool has_star_before, bool has_star_after,
                                struct bzd_token *word);
 
