@@ -11,7 +11,7 @@
 enum { STEPS_MAX = 1024, TERMS_MAX = 1024 };
 
 struct aggregation {
-    struct bzd_scratch scratch; /* must be first: its callbacks cast it to this struct */
+    struct bzd_scratch scratch; /* comes first, because its callbacks cast it to this struct */
     void *block;                /* the scratch memory, which is reused for each row */
     size_t block_size;
     struct bzd_stage_plan plan;

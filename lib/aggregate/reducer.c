@@ -60,7 +60,10 @@ static void collect(struct bzd_reducer *reducer, struct bzd_reducers *all, const
                     const blitzdb_datum *value) {
     uint64_t index = reducer->count;
     if (term->reducer == BLITZDB_REDUCE_RANDOM_SAMPLE) {
-        /* This is reservoir sampling: the n-th value replaces one of k with the probability k / n. */
+        /*
+         * This is reservoir sampling: the n-th value replaces one of the k samples with the probability k /
+         * n.
+         */
         if (reducer->count++ >= (uint64_t)term->argument)
             index = bzd_lookup_table_mix(++all->random) % reducer->count;
         value = index < (uint64_t)term->argument

@@ -21,7 +21,8 @@ struct bzd_reducer {
     double number;  /**< the sum, the minimum or the maximum; for STDDEV, the mean */
     double squares; /**< the sum of the squared deviations from the mean */
     /**
-     * The array of QUANTILE's codes or of a list's values, or the saved row of FIRST_VALUE or a group key.
+     * For QUANTILE, this is the array of codes, and for a list it is the array of values. For FIRST_VALUE or
+     * a group key, it is a saved row.
      */
     blitzdb_bytes buffer;
 };
@@ -33,7 +34,10 @@ void bzd_reducer_add(struct bzd_reducer *reducer, struct bzd_reducers *all, cons
 blitzdb_datum bzd_reducer_result(const struct bzd_reducer *reducer, struct bzd_execution *execution,
                                  const blitzdb_step_term *term);
 
-/** Mixes a value that is not a list into a hash, with the database's secret. The result is not 0. */
+/**
+ * Mixes a value into a hash, keyed with the database's secret. The value must not be a list. The result is
+ * not 0.
+ */
 uint64_t bzd_reducer_hash(const struct bzd_execution *execution, uint64_t hash, const blitzdb_datum *value);
 
 #endif

@@ -110,8 +110,9 @@ static struct bzd_property *read_json(struct planning *planning, const char *pat
 }
 
 /**
- * Returns true if the column of a JSON field is useless in an expression, because it holds the text of an
- * array of all matches, or because it may hold a text although the field is a number.
+ * Returns true if an expression must read the first value of a JSON field instead of its column. That is the
+ * case if the column holds all matches as the text of an array. It is also the case for a number field, whose
+ * column may hold a string.
  */
 static bool needs_first_value(const struct planning *planning, const struct bzd_property *property) {
     return (planning->execution->query.flags & BLITZDB_QUERY_ALL_MATCHES) != 0 ||
@@ -262,7 +263,10 @@ static void plan_stage(struct planning *planning, struct bzd_stage *stage) {
         plan_groups(planning, stage);
 }
 
-/** Finds the stage that counts the total, and tells each SORT how many rows the LIMIT after it needs. */
+/**
+ * Finds the stage that counts the total, and sets each SORT's `wanted` to the number of rows that the
+ * following LIMIT needs.
+ */
 static void plan_limits(struct bzd_stage_plan *plan) {
     uint64_t wanted = UINT64_MAX;
     bool is_in_tail = true;
