@@ -61,8 +61,8 @@ static double calculate(enum bzd_opcode operation, double x, double y) {
 }
 
 /**
- * A number and a string are compared as numbers if the string can be parsed as a number, and otherwise as
- * strings.
+ * Evaluates a comparison operator. A number and a string are compared as numbers if the string can be parsed
+ * as a number, and otherwise as strings.
  */
 static blitzdb_datum compare(enum bzd_opcode operation, blitzdb_datum *pair, struct bzd_scratch *scratch) {
     /* For each operator, bits 0, 1 and 2 say whether it holds for a smaller, equal and greater left side. */
@@ -83,7 +83,10 @@ static blitzdb_datum compare(enum bzd_opcode operation, blitzdb_datum *pair, str
     return blitzdb_datum_real(holds[operation - BZD_OP_EQUAL] >> ((order >= 0) + (order > 0)) & 1);
 }
 
-/** Rounds the distance to centimetres, as Redis does. */
+/**
+ * Returns the distance in metres between two points, rounded to centimetres as in Redis. Returns null if the
+ * arguments are not two valid points.
+ */
 static blitzdb_datum geodistance(blitzdb_datum *arguments, size_t count, struct bzd_scratch *scratch) {
     static const blitzdb_geo_math math = BZD_OWN_MATH;
     double angles[4];

@@ -21,9 +21,7 @@ struct bzd_scratch {
     size_t spare_size;
     /** Makes `spare` at least `size` bytes large, or returns false. It may be NULL. */
     bool (*refill)(struct bzd_scratch *scratch, size_t size);
-    /**
-     * Is called to account for work on long strings, and returns false to end the evaluation. It may be NULL.
-     */
+    /** Accounts for work on long strings, and returns false to end the evaluation. It may be NULL. */
     bool (*step)(struct bzd_scratch *scratch, size_t steps);
     bool has_failed;
 };
@@ -43,7 +41,7 @@ static inline blitzdb_datum bzd_operand_list(const blitzdb_datum *items, size_t 
     return (blitzdb_datum){BLITZDB_DATUM_LIST, (int64_t)count, 0, {items, count * sizeof *items}};
 }
 
-/** Null, 0, the empty string and the empty list are false. */
+/** Returns the truth of a value. Null, 0, the empty string and the empty list are false. */
 static inline bool bzd_operand_is_true(const blitzdb_datum *value) {
     return bzd_operand_is_number(value) ? value->real != 0
                                         : value->kind != BLITZDB_DATUM_NONE && value->bytes.size > 0;

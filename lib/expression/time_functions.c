@@ -30,7 +30,7 @@ static struct tm split_time(int64_t time) {
     const int64_t since_earliest = time - (int64_t)earliest;
     const int second = (int)(since_earliest % DAY_S);
     const int64_t day = (time - second) / DAY_S;
-    int64_t year = since_earliest / 31556952 + 2; /* the seconds of an average year */
+    int64_t year = since_earliest / 31556952 + 2; /* The divisor is the average year in seconds. */
     int month = 11;
     while (days_before(year, 0) > day)
         year--;
@@ -47,14 +47,14 @@ static struct tm split_time(int64_t time) {
                        .tm_zone = "GMT"};
 }
 
-/** The C locale is a constant, so nothing is allocated. */
+/** Returns the C locale. That locale is a constant of the C library, so nothing is allocated. */
 static locale_t c_locale(void) {
     return newlocale(LC_ALL_MASK, "C", (locale_t)0);
 }
 
 #ifndef __GLIBC__
 #define strptime_l(text, format, parts, locale)                                                              \
-    strptime(text, format, parts) /* Only glibc has this function. */
+    strptime(text, format, parts) /* Only glibc has strptime_l(). */
 #endif
 
 static blitzdb_datum parse_time(blitzdb_bytes given, const char *format) {
