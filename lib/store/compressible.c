@@ -9,7 +9,10 @@ static bool read_document(struct bzd_compressible *value, const struct bzd_shard
     uint64_t rank = 0;
     bzd_value_of_entry(&document, shard->home, entry);
     value->version = document.version;
-    /* The pages of a document take more than its edits, but not twice as much. */
+    /*
+     * The pages of a document are larger than its edits, but less than twice as large. A document above this
+     * bound is therefore too large to compress, and is not serialized.
+     */
     return bzd_value_bytes(&document) <= 2 * (uint64_t)BZD_COMPRESSED_SIZE_MAX &&
            bzd_value_save(&document, &rank, SIZE_MAX, &value->buffer) == BLITZDB_OK;
 }
@@ -40,7 +43,10 @@ bool bzd_compressible_read(struct bzd_compressible *value, const struct bzd_shar
     return value->bytes.size >= BZD_COMPRESSED_SIZE_MIN && value->bytes.size <= BZD_COMPRESSED_SIZE_MAX;
 }
 
-/** Puts an entry with the same key and content in the place of `*ref`, and updates `*ref`. */
+/**
+ * Replaces the entry `*ref` with a new entry, which has the same key and content in another form, and updates
+ * `*ref`.
+ */
 static blitzdb_status convert(struct bzd_shard *shard, uint64_t hash, bzd_ref *ref,
                               const struct bzd_entry *entry) {
     bzd_ref converted;

@@ -6,7 +6,7 @@
 #include "store/dictionary_training.h"
 
 enum {
-    /* Work is measured in bytes that are converted. A step takes at most half a millisecond or so. */
+    /* Work is measured in converted bytes. A step takes at most about half a millisecond. */
     COST_PER_STEP = 32 * 1024,
     COST_OF_ENTRY = 32,
     COST_OF_CONVERSION = 256,
@@ -20,11 +20,13 @@ enum {
     COST_PER_SAVED_BYTE = 512,
     WASTE_BEFORE_EVICTION = 8 * COST_PER_STEP,
     WASTE_BEFORE_REFUSAL = 64 * COST_PER_STEP,
-    WASTE_PER_WRITE = COST_PER_STEP / 32, /* Each write is allowed this much, in case savings improved. */
+    /* A write that skips a stage subtracts this much from its waste, so that the stage is tried again. */
+    WASTE_PER_WRITE = COST_PER_STEP / 32,
     NEAR_LIMIT_SHARE = 4,
     RETRY_S = 10,
     COOLING_S = 60,
-    EDITED_BYTES_MAX = 64 << 20, /* A load leaves this many bytes plain, as more edits may follow. */
+    /* A load leaves up to this many bytes plain, because more edits may follow. */
+    EDITED_BYTES_MAX = 64 << 20,
 };
 
 /** The entries of a bucket. They are collected first, because a visit must not change the table. */
@@ -71,7 +73,7 @@ static bool is_shared_value(const struct bzd_shard *shard, const struct bzd_entr
     return value.trees->root != 0 && bzd_head_is_shared(bzd_heap_head(shard->home.heap, value.trees->root));
 }
 
-/** Returns true if the store could take `bytes` more within its memory limit. */
+/** Returns true if the store would still be below its memory limit with `bytes` more bytes. */
 static bool is_below_limit(const struct bzd_store *store, uint64_t bytes) {
     const uint64_t limit = store->dictionaries.limit_bytes;
     return limit == 0 || bzd_store_claimed_bytes(store) + bytes < limit;
@@ -83,8 +85,8 @@ static bool is_near_limit(const struct bzd_store *store) {
 
 /**
  * Returns true if the store is above its limit, and eviction may be unable to help. Compression then
- * continues even if it has been turned off, because writes such as a rename are never refused for lack of
- * memory, and decompress the values that they touch.
+ * continues even if it has been turned off. The reason is that writes such as a rename decompress the values
+ * that they touch, and are never refused for lack of memory.
  */
 static bool must_compress(const struct bzd_store *store) {
     return !store->dictionaries.has_allkeys_policy && !is_below_limit(store, 0);
@@ -116,7 +118,8 @@ static blitzdb_status try_to_compress(struct compression_step *step, uint64_t ha
         .may_grow = entry->dictionary != step->use.number &&
                     (is_migration_useful(step, entry) || is_below_limit(step->store, 0))};
     step->cost += (COST_OF_CONVERSION + size) * (mode.is_thorough ? RECOMPRESSION_SLOWNESS : 1);
-    if (is_shared_value(step->shard, entry)) { /* Retry later, because unsharing does not mark the key. */
+    if (is_shared_value(step->shard, entry)) {
+        /* Retry later, because nothing marks the key as a candidate when its value stops being shared. */
         bzd_candidates_defer(bzd_shard_partition(step->shard, entry->keyspace)->candidates, hash);
         step->store->dictionaries.has_shared = true;
         return BLITZDB_BUSY;
@@ -125,7 +128,10 @@ static blitzdb_status try_to_compress(struct compression_step *step, uint64_t ha
         bzd_shard_compress(step->shard, hash, ref, &step->value, mode, &step->scratch);
     if (status == BLITZDB_OK)
         step->saved_bytes += (int64_t)stored_size - (int64_t)step->scratch.size;
-    /* A key that is often given values that do not shrink becomes hot, and is then left alone for a while. */
+    /*
+     * A failure counts as a use of the key. A key whose values often fail to shrink thus becomes hot, and is
+     * skipped for a while.
+     */
     if (status == BLITZDB_CONDITION_FAILED)
         bzd_shard_vote(step->shard, entry);
     return status;
@@ -237,7 +243,10 @@ static bool begin_partition(struct compression_step *step, struct bzd_partition 
            atomic_exchange(&partition->candidates->has_pending[step->stage], false);
 }
 
-/** A step ends early if the arena needs a new region, to avoid that region's page faults under the lock. */
+/**
+ * Returns true if a step has done its share of work. A step also ends if the arena needs a new region, to
+ * avoid that region's page faults under the lock.
+ */
 static bool is_step_over(const struct compression_step *step) {
     return step->cost >= COST_PER_STEP || bzd_arena_wants_region(step->shard->arena);
 }
@@ -303,7 +312,8 @@ static bool do_step(struct bzd_store *store, enum bzd_compression_stage stage, u
         return false;
     }
     all->next_shard = step.shard->index + 1;
-    (void)bzd_arena_prepare(step.shard->arena); /* Mapping memory is too slow for the time under the lock. */
+    /* Mapping memory is slow, so it is done before the lock is taken. */
+    (void)bzd_arena_prepare(step.shard->arena);
     bzd_rwlock_write_acquire(&step.shard->lock);
     const bool may_work = all->holds == 0;
     bzd_dictionaries_acquire(all, must_compress(store), &step.use);
@@ -355,7 +365,10 @@ bool bzd_compression_cool(struct bzd_store *store) {
     return true;
 }
 
-/** Returns true, and sets `*noted_ns` to the current time, if at least `seconds` have passed since then. */
+/**
+ * Returns true if at least `seconds` have passed since `*noted_ns`, and then sets `*noted_ns` to the current
+ * time.
+ */
 static bool has_passed(const blitzdb_env *env, uint64_t *noted_ns, unsigned seconds) {
     const uint64_t now_ns = env->monotonic_ns(env->user);
     if (now_ns - *noted_ns < seconds * UINT64_C(1000000000))
@@ -416,8 +429,8 @@ bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes) {
     while (steps < STEPS_PER_ROUND && do_step(store, BZD_RECOMPRESS, ceiling_bytes))
         steps++;
     /*
-     * While writes arrive, recompression waits for later rounds, because the values may change again. The
-     * move to a new dictionary does not wait.
+     * While writes arrive, leftover recompression is not reported as more work, because the values may change
+     * again. Moving values to a new dictionary is always reported.
      */
     const bool has_more = atomic_exchange(&store->dictionaries.is_migrating, false) ||
                           (steps == STEPS_PER_ROUND && !has_caught_up_with_writes);

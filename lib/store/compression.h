@@ -2,18 +2,18 @@
  * @file
  * @brief Compresses the stored values a step at a time, and decompresses those that must be plain.
  *
- * A write always stores a plain value, and marks its key as a candidate (candidates.h), unless it patches
- * a part of a large plain string in place. A transaction that may change a compressed value makes it plain
- * first, so no writer knows about compression. A *step* examines a few candidates of one shard under its
- * write lock, and gives each the form that it should have:
+ * A write always stores a plain value, and marks its key as a candidate (candidates.h), unless it patches a
+ * part of a large plain string in place. A transaction that may change a compressed value makes it plain
+ * first, so writers need not handle compressed values. A *step* examines a few candidates of one shard under
+ * its write lock, and gives each the form that it should have:
  *
  *     plain        if the key is hot, if an index covers it, or if there is no codec and enough memory
  *     compressed   otherwise, with the current dictionary (dictionaries.h), provided that it shrinks
  *
- * If the codec has a slower mode that saves more, a second stage *recompresses* the values. While keys are
- * being written, that stage gets only what the first one leaves of a round of maintenance. Near the memory
- * limit, it is also the second stage that moves values to a new dictionary, because they would grow in the
- * fast mode, and would delay the compression of new values.
+ * If the codec has a slower mode that saves more, a second stage *recompresses* the values. In each round of
+ * maintenance, the second stage gets only the steps that the first stage has not used. Near the memory limit,
+ * the second stage also moves values to a new dictionary. In the first stage's fast mode those values would
+ * grow, and would delay the compression of new values.
  *
  * The caller of these functions holds no lock, unless a function says otherwise.
  */
