@@ -35,8 +35,8 @@ static void choose_call(struct bzd_core *core, struct bzd_condition *call) {
         bzd_arena_set_call(&core->store.arenas[i], call);
 }
 
-/** True if a snapshot should replace the failed log: at once, but never a minute after the last such attempt,
- * whatever became of it, as a disk may fail again and again. */
+/** Returns true if a snapshot should replace the failed log. The first attempt is due at once. A later one is
+ * never due within a minute of the previous one, whatever its result, because a disk may fail repeatedly. */
 static bool repair_is_due(struct bzd_core *core) {
     const struct bzd_checkpoint *checkpoint = &core->checkpoint;
     bool is_automatic = core->snapshot_interval_s != 0 || core->snapshot_log_bytes != UINT64_MAX;
