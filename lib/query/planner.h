@@ -42,8 +42,8 @@ struct bzd_plan {
     struct bzd_word_test *words;    /**< set for a predicate on words */
     struct bzd_term *terms;         /**< set for a predicate on the inverted index */
     uint64_t text_fields;           /**< the fields of such a predicate, as a bit mask */
-    /* These members describe the operators. */
-    float weight;
+    /* These members describe a node that has parts: AND, OR, NOT, OPTIONAL or WEIGHT. */
+    float weight; /**< for WEIGHT, the factor by which scores are multiplied */
     struct bzd_plan *parts;
     size_t part_count;
     const struct bzd_plan *cheapest;

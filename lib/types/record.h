@@ -202,7 +202,10 @@ struct bzd_value;
 
 blitzdb_status bzd_record_of_collection(const struct bzd_value *value, struct bzd_buffer *edits,
                                         struct bzd_record *record);
-/** Builds the PART that begins at `*rank`, and advances `*rank` past it. */
+/**
+ * Fills `record` with a PART that holds elements from index `*rank` on, and advances `*rank` past them. It
+ * overwrites `edits`, into which the record points.
+ */
 blitzdb_status bzd_record_next_part(const struct bzd_value *value, uint64_t *rank, struct bzd_buffer *edits,
                                     struct bzd_record *record);
 void bzd_record_adoption(const struct bzd_value *value, struct bzd_record *record);

@@ -8,7 +8,7 @@
  * session/forwarding.h decides which commands are forwarded. Each loop of a follower has one link to the
  * leader (net/tunnel_link.h), with a tunnel for each forwarded client (net/tunnel.h). A command is sent at
  * most once, because an open tunnel never moves to another link. Only the loop's own thread calls these
- * functions.
+ * functions, except for bzs_forwarding_adopt_link() and bzs_forwarding_close().
  */
 #ifndef BLITZDB_SERVER_NET_FORWARDING_H
 #define BLITZDB_SERVER_NET_FORWARDING_H

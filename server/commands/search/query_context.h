@@ -116,7 +116,10 @@ bool bzs_query_unsupported(struct bzs_query_context *context, struct bzs_slice w
 /** Allocates a zeroed array from the arena. */
 void *bzs_query_alloc(struct bzs_query_context *context, size_t count, size_t item_size);
 
-/** Returns a zero-terminated copy of a name for the library. */
+/**
+ * Returns a zero-terminated copy of an index or field name. It replies with an error and returns NULL if the
+ * name is too long or contains a zero byte, or if memory runs out.
+ */
 const char *bzs_query_name(struct bzs_query_context *context, struct bzs_slice name);
 
 /** Parses the query text in argument 2 into `parsed` and `query`. The options must have been read. */

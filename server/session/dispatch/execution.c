@@ -35,7 +35,8 @@ static void count_caught_errors(const struct bzs_execution_script *script, const
     const uint64_t passed_on = own.size > 0 ? passes_last : replied;
     if (!passes_last)
         bzs_account_count_error(call->server, last);
-    if (script->error_count > passed_on) /* The connection adds this number to `total_error_replies`. */
+    /* The connection adds the increase of `reply->errors` to `total_error_replies`. */
+    if (script->error_count > passed_on)
         call->reply->errors += script->error_count - passed_on;
 }
 

@@ -88,7 +88,8 @@ struct bzs_forwarding {
 struct bzs_sentinel_master {
     uint64_t id; /**< the last known leader, or 0 if there was none since the start */
     char address[BZS_MEMBER_ADDRESS_SIZE];
-    bool is_up;       /**< That member is still the leader. */
+    /** Member `id` still leads. On that member itself, this is false during a leadership transfer. */
+    bool is_up;
     int64_t since_ms; /**< when `id` or `is_up` last changed, on the monotonic clock */
     /** After the leader has closed a link, it is suspected of having crashed until this time. */
     int64_t doubted_until_ms;

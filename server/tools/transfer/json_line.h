@@ -25,7 +25,7 @@ static inline const char *bzx_json_element_name(uint32_t type) {
 
 /**
  * Decodes one line in place. Returns false, with the reason in `reason_out`, if the line is invalid. The
- * entry points into the line, or for a collection into `elements`.
+ * entry's key points into the line. Its value does so too for a string, and otherwise points into `elements`.
  */
 bool bzx_json_entry_decode(uint8_t *line, size_t size, struct bzx_packing *elements,
                            struct bzx_entry *entry_out, char reason_out[BZX_JSON_REASON_SIZE]);
