@@ -29,6 +29,7 @@ struct bzd_dictionaries {
     struct bzd_mutex training;
     bool shards_mark;         /**< Writers mark their keys as candidates. */
     bool was_renewed;         /**< The last training has changed the current dictionary. */
+    bool has_failed;          /**< The last training has failed, so it is repeated after the pause. */
     uint64_t trained_changes; /**< `codec_changes` at the last training */
     uint64_t trained_writes, trained_bytes, trained_ns;
     uint64_t adopted_keys; /**< the number of keys when the current dictionary's sample was taken */

@@ -24,7 +24,8 @@ struct training_sample {
     struct bzd_shard *shard;
     struct bzd_compressible value;
     struct bzd_buffer bytes, sizes;
-    uint64_t keys; /**< the number of keys in the store when the sampling began */
+    uint64_t keys;   /**< the number of keys in the store when the sampling began */
+    bool has_failed; /**< An allocation or the codec's training has failed. */
 };
 
 static void add_to_sample(void *user, bzd_ref ref) {
@@ -38,6 +39,8 @@ static void add_to_sample(void *user, bzd_ref ref) {
     if (bzd_buffer_reserve(&sample->sizes, sizeof size) == BLITZDB_OK &&
         bzd_buffer_append(&sample->bytes, bytes.data, size) == BLITZDB_OK)
         (void)bzd_buffer_append(&sample->sizes, &size, sizeof size);
+    else
+        sample->has_failed = true;
 }
 
 /**
@@ -111,10 +114,13 @@ static bool train_on(struct bzd_store *store, struct training_sample *sample,
     const size_t count = sample->sizes.size / sizeof(size_t), tested = count - 1 - count / TEST_SHARE;
     size_t memory_bytes = 0;
     sample->value.buffer.size = 0;
-    if (bzd_buffer_reserve(&sample->value.buffer, SAMPLED_VALUE_MAX) != BLITZDB_OK)
+    if (bzd_buffer_reserve(&sample->value.buffer, SAMPLED_VALUE_MAX) != BLITZDB_OK) {
+        sample->has_failed = true;
         return false;
+    }
     void *trained = use->codec.train(use->codec.user, sample->bytes.data, (const void *)sample->sizes.data,
                                      tested, &memory_bytes);
+    sample->has_failed |= trained == NULL;
     void *current = use->number != 0 ? all->slots[use->number - 1].handle : NULL;
     /* Compare two dictionaries with `recompress`, because the fast `compress` hides much of their difference.
      */
@@ -148,16 +154,18 @@ static bool sample_and_train(struct bzd_store *store, const struct bzd_dictionar
     }
     *is_full_out = sample.bytes.size >= SUFFICIENT_SAMPLE_BYTES;
     const bool has_changed = sample.bytes.size > 0 && train_on(store, &sample, use);
+    store->dictionaries.has_failed = sample.has_failed;
     bzd_buffer_deinit(&sample.value.buffer);
     bzd_buffer_deinit(&sample.bytes);
     bzd_buffer_deinit(&sample.sizes);
     return has_changed;
 }
 
-static bool has_changed_much(const struct bzd_store *store, uint64_t writes, uint64_t bytes) {
+/** Returns true if the last training has failed, or if much of the data has changed since then. */
+static bool may_gain(const struct bzd_store *store, uint64_t writes, uint64_t bytes) {
     const struct bzd_dictionaries *all = &store->dictionaries;
     const uint64_t keys = bzd_store_count_all(store, NULL);
-    return writes - all->trained_writes > keys / CHANGED_SHARE ||
+    return all->has_failed || writes - all->trained_writes > keys / CHANGED_SHARE ||
            bytes > all->trained_bytes + all->trained_bytes / CHANGED_SHARE ||
            has_missed_end_of_load(all, keys);
 }
@@ -170,8 +178,9 @@ bool bzd_dictionary_train_if_due(struct bzd_store *store, bool only_urgent) {
     bool is_full = true;
     const uint64_t pause_ns = all->needs_room ? PAUSE_MIN_NS : all->pause_ns;
     if (bytes < all->urgent_bytes &&
-        (only_urgent || now_ns - all->trained_ns < pause_ns || !has_changed_much(store, writes, bytes)))
+        (only_urgent || now_ns - all->trained_ns < pause_ns || !may_gain(store, writes, bytes)))
         return false;
+    all->has_failed = false;
     bzd_dictionaries_acquire(all, false, &use);
     const bool has_changed = (use.codec.train != NULL && sample_and_train(store, &use, now_ns, &is_full)) ||
                              use.codec_changes != all->trained_changes;
@@ -182,7 +191,7 @@ bool bzd_dictionary_train_if_due(struct bzd_store *store, bool only_urgent) {
     all->trained_ns = now_ns;
     all->needs_room = false;
     all->was_renewed = has_changed;
-    if (has_changed || !is_full)
+    if (has_changed || (!is_full && !all->has_failed))
         all->pause_ns = PAUSE_MIN_NS;
     else if (all->pause_ns < PAUSE_MAX_NS)
         all->pause_ns *= 2;

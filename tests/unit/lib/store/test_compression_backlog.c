@@ -23,6 +23,50 @@ Test(compression_backlog, compression_goes_on_after_many_quick_changes_of_the_co
     expect_records(MANY_KEYS);
 }
 
+static bool training_fails;
+
+static void *train_or_fail(void *user, const void *samples, const size_t sizes[], size_t count,
+                           size_t *memory_out) {
+    return training_fails ? NULL : codec_named("lz4")->train(user, samples, sizes, count, memory_out);
+}
+
+static void *alloc_nothing(void *user, size_t size) {
+    (void)user;
+    (void)size;
+    return NULL;
+}
+
+static void *realloc_nothing(void *user, void *memory, size_t size) {
+    (void)memory;
+    return alloc_nothing(user, size);
+}
+
+/** Lets the pause after the last training pass, and returns the number of compressed values. */
+static uint64_t settle_after_pause(void) {
+    struct bzd_dictionaries *all = &db->core->store.dictionaries;
+    all->trained_ns -= all->pause_ns;
+    return settle().values;
+}
+
+/* No write follows the failures, so nothing else would make a training due. */
+Test(compression_backlog, a_failed_training_is_repeated) {
+    blitzdb_codec codec = *codec_named("lz4");
+    const blitzdb_env working = db->core->env;
+    codec.train = train_or_fail;
+    set_records(0, KEYS);
+    cr_assert_eq(blitzdb_set_codec(db, &codec), BLITZDB_OK);
+
+    training_fails = true;
+    cr_assert_eq(settle().values, 0);
+    training_fails = false;
+    db->core->env.alloc = alloc_nothing;
+    db->core->env.realloc = realloc_nothing;
+    cr_assert_eq(settle_after_pause(), 0);
+    db->core->env = working;
+
+    cr_assert_eq(settle_after_pause(), KEYS);
+}
+
 /** Opens a database whose keys share one arena, and fills many regions of it. */
 static struct bzd_arena *fill_one_arena(void) {
     blitzdb_options options = fixture_options();
