@@ -35,7 +35,6 @@ set(hot
     "^collections/(editing|request|db_collection_write)"
     "^index/(pairs|words)"
     "^json/(parser|node)"
-    "^log/log"
     "^memory/arena[.]"
     "^os/rwlock"
     "^query/(hits|key_batch|field_distance)"
@@ -53,7 +52,7 @@ set(warm "^(pages|table)/|^types/value[.]|^collections/reading|^store/partition"
 # files are described for debuggers only.
 set(unwound
     "^aggregate/db_"
-    "^api/db_(combine|index|order|pop|query_del|search|aliases|read|stream_cursors|string)"
+    "^api/db_(combine|index|order|pop|query_del|search|aliases|read|stream_cursors|string_)"
     "^index/alias"
     "^json/(parser|walk|db_json)"
     "^(order/(key_tree|orders)|geo/db_|sort/|dump/)"
