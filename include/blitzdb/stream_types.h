@@ -65,7 +65,10 @@ enum blitzdb_stream_flags {
     BLITZDB_STREAM_REVERSE = 0x8000,        /**< iterates from the greatest id to the smallest */
     BLITZDB_STREAM_UP_TO = 0x10000,         /**< ends the range at `max` */
     BLITZDB_STREAM_KEEP_COUNTERS = 0x20000, /**< see blitzdb_stream_set_ids(). Since 0.1.2 */
-    /** Shows each claimed entry with a single empty field, instead of copying its fields. Since 0.1.2 */
+    /**
+     * Shows each claimed entry with a single empty field, instead of copying its fields. In a span of pending
+     * entries, it saves looking up the consumers' names, which are then NULL. Since 0.1.2
+     */
     BLITZDB_STREAM_IDS_ONLY = 0x40000,
 };
 
@@ -93,7 +96,7 @@ typedef struct blitzdb_stream_options {
 /** A range of entries or of pending entries. Both bounds are inclusive. */
 typedef struct blitzdb_stream_span {
     size_t struct_size;    /**< sizeof(blitzdb_stream_span) */
-    uint32_t flags;        /**< ::BLITZDB_STREAM_REVERSE, ::BLITZDB_STREAM_UP_TO */
+    uint32_t flags;        /**< ::BLITZDB_STREAM_REVERSE, ::BLITZDB_STREAM_UP_TO, ::BLITZDB_STREAM_IDS_ONLY */
     uint32_t reserved;     /**< must be zero */
     blitzdb_stream_id min; /**< the smallest id */
     blitzdb_stream_id max; /**< the greatest id, if ::BLITZDB_STREAM_UP_TO is set */

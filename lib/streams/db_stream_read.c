@@ -29,7 +29,8 @@ static bool take_span(const blitzdb_stream_span *given, blitzdb_stream_span *spa
         span_out->max = BZD_ID_MAX;
     if (span_out->limit == 0)
         span_out->limit = UINT64_MAX;
-    return (span_out->flags & ~(unsigned)(BLITZDB_STREAM_REVERSE | BLITZDB_STREAM_UP_TO)) == 0;
+    return (span_out->flags &
+            ~(unsigned)(BLITZDB_STREAM_REVERSE | BLITZDB_STREAM_UP_TO | BLITZDB_STREAM_IDS_ONLY)) == 0;
 }
 
 /**
@@ -233,11 +234,12 @@ static uint64_t show_pending(const struct visit *visit, blitzdb_stream_pending_f
     struct bzd_rows rows = visit->rows;
     struct bzd_stream_pending pending = {0};
     struct bzd_slice name = {0};
+    const bool wants_names = see != NULL && (visit->span.flags & BLITZDB_STREAM_IDS_ONLY) == 0;
     uint64_t count = 0, named = 0;
     struct bzd_found last;
     last.is_there = false;
     for (; count < visit->span.limit && next_pending(visit, &rows, &last, &pending); count++) {
-        if (see != NULL && pending.consumer != named) {
+        if (wants_names && pending.consumer != named) {
             struct bzd_found found;
             named = pending.consumer;
             const blitzdb_element *row = bzd_rows_find(

@@ -48,15 +48,17 @@ struct bzd_row_name bzd_name_of_consumer_number(uint64_t group, uint64_t consume
  */
 static void read_numbers(const blitzdb_element *row, uint64_t *numbers, size_t count) {
     const uint8_t *bytes = row->value;
-    uint64_t number = 0;
-    for (size_t at = 0, shift = 0; at < row->value_size && count > 0; at++) {
-        number |= (uint64_t)(bytes[at] & 0x7F) << shift % 64;
-        shift += 7;
-        if (bytes[at] < 0x80) {
-            *numbers++ = number;
-            number = shift = 0;
-            count--;
-        }
+    for (size_t at = 0, size = row->value_size; count > 0; count--) {
+        uint64_t number = 0;
+        unsigned shift = 0, byte;
+        do {
+            if (at == size)
+                return;
+            byte = bytes[at++];
+            number |= (uint64_t)(byte & 0x7F) << shift % 64;
+            shift += 7;
+        } while (byte >= 0x80);
+        *numbers++ = number;
     }
 }
 

@@ -327,7 +327,9 @@ static void show_summary(struct report *report) {
     struct bzs_reply *reply = report->reply;
     struct summary summary = {.busy.protocol = reply->protocol};
     uint64_t pending = 0;
-    note(report, blitzdb_stream_list_pending(report->db, NULL, 0, group, NULL, take_id, &summary, &pending));
+    report->span.flags = BLITZDB_STREAM_IDS_ONLY;
+    note(report,
+         blitzdb_stream_list_pending(report->db, NULL, 0, group, &report->span, take_id, &summary, &pending));
     bzs_reply_array(reply, 4);
     bzs_reply_integer(reply, (int64_t)pending);
     if (pending == 0) {
@@ -337,7 +339,7 @@ static void show_summary(struct report *report) {
         return;
     }
     bzs_reply_stream_id(reply, summary.id);
-    report->span.flags = BLITZDB_STREAM_REVERSE;
+    report->span.flags |= BLITZDB_STREAM_REVERSE;
     note(report,
          blitzdb_stream_list_pending(report->db, NULL, 0, group, &report->span, take_id, &summary, NULL));
     bzs_reply_stream_id(reply, summary.id);
