@@ -10,7 +10,8 @@ static uint64_t rank_of(const struct bzd_value *list, int64_t index) {
 
 static blitzdb_status write_at(struct bzd_editing *editing, enum bzd_edit_kind kind, uint64_t rank,
                                const blitzdb_element *element, bool is_last) {
-    const struct bzd_edit edit = {kind, {.data = element->data, .size = element->size}, rank, 0};
+    const struct bzd_edit edit = {
+        .kind = kind, .element = {.data = element->data, .size = element->size}, .rank = rank};
     editing->outcome.added += kind != BZD_EDIT_REPLACE;
     editing->outcome.updated += kind == BZD_EDIT_REPLACE;
     return bzd_editing_apply(editing, &edit, NULL, is_last);

@@ -73,7 +73,8 @@ static struct bzd_edit reverse_of(const struct bzd_value *value, const struct bz
     if (edit->kind == BZD_EDIT_CUT || edit->kind == BZD_EDIT_REPLACE) {
         enum bzd_edit_kind kind = edit->kind == BZD_EDIT_CUT ? BZD_EDIT_INSERT : BZD_EDIT_REPLACE;
         bzd_value_at(value, edit->rank, room);
-        return (struct bzd_edit){has_names ? BZD_EDIT_PUT : kind, room->element, edit->rank, 0};
+        return (struct bzd_edit){
+            .kind = has_names ? BZD_EDIT_PUT : kind, .element = room->element, .rank = edit->rank};
     }
     if (!has_names)
         return (struct bzd_edit){.kind = BZD_EDIT_CUT,

@@ -67,13 +67,11 @@ static uint8_t share_list(struct bzd_stream_update *update) {
     return found.number;
 }
 
-static void put_entry(struct bzd_stream_update *update, blitzdb_stream_id id, uint8_t list) {
-    uint8_t front[1 + BZD_VARINT_MAX] = {list};
-    struct bzd_slice parts[] = {{front, 1}, {NULL, 0}, update->call.values};
-    if (list == 0) {
-        parts[1] = update->call.list;
-        parts[0].size = (size_t)(bzd_put_varint(front + 1, parts[1].size) - front);
-    }
+/** Puts an entry whose field names are not shared, so that it holds the list itself. */
+static void put_entry_with_list(struct bzd_stream_update *update, blitzdb_stream_id id) {
+    uint8_t front[1 + BZD_VARINT_MAX] = {0};
+    const uint8_t *end = bzd_put_varint(front + 1, update->call.list.size);
+    const struct bzd_slice parts[] = {{front, (size_t)(end - front)}, update->call.list, update->call.values};
     bzd_stream_update_put(update, bzd_name_of_entry(id), parts, 3);
 }
 
@@ -89,7 +87,10 @@ static blitzdb_status run_add(struct bzd_stream_update *update) {
     const struct bzd_ranks excess = bzd_stream_excess(update, &head.last_id);
     const bool is_trimmed = bzd_stream_trim_ahead(update, head, excess);
     update->next_edit = is_trimmed ? BZD_THEN_NOTHING : BZD_THEN_ANYTHING;
-    put_entry(update, head.last_id, list);
+    if (list != 0)
+        bzd_stream_update_put_entry(update, head.last_id, list, update->call.values);
+    else
+        put_entry_with_list(update, head.last_id);
     if (!is_trimmed)
         bzd_stream_trim(update, &head, excess);
     return BLITZDB_OK;
@@ -139,6 +140,8 @@ blitzdb_status blitzdb_stream_add(blitzdb *db, const void *key, size_t key_size,
                                                               : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
+    if (count == 1) /* A single value is not copied. */
+        size -= fields->value_size;
     uint8_t *bytes = size <= sizeof room ? room : bzd_alloc(&db->core->env, size);
     if (bytes == NULL)
         return BLITZDB_NO_MEMORY;

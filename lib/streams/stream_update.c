@@ -124,6 +124,17 @@ void bzd_stream_update_put(struct bzd_stream_update *update, struct bzd_row_name
         bzd_free(env, bytes);
 }
 
+void bzd_stream_update_put_entry(struct bzd_stream_update *update, blitzdb_stream_id id, uint8_t list_number,
+                                 struct bzd_slice values) {
+    const struct bzd_row_name name = bzd_name_of_entry(id);
+    const struct bzd_edit edit = {.kind = BZD_EDIT_PUT,
+                                  .value_prefix = list_number,
+                                  .element = {name.bytes, name.size, values.data, values.size, 0, 0}};
+    if (update->status == BLITZDB_OK)
+        update->status =
+            name.size + values.size < BLITZDB_SIZE_MAX ? put_row(update, &name, &edit) : BLITZDB_TOO_LARGE;
+}
+
 bool bzd_stream_update_remove(struct bzd_stream_update *update, struct bzd_row_name name) {
     struct bzd_found found;
     if (update->status != BLITZDB_OK || bzd_rows_find(update->now, name, &found) == NULL)

@@ -90,6 +90,9 @@ static inline bool bzd_stream_update_lacks_stream(const struct bzd_stream_update
 /** Puts a row whose value is the concatenation of `parts`. An entry must come after all other entries. */
 void bzd_stream_update_put(struct bzd_stream_update *update, struct bzd_row_name name,
                            const struct bzd_slice *parts, size_t count);
+/** Appends an entry whose value is the number of a shared field list, followed by `values`. */
+void bzd_stream_update_put_entry(struct bzd_stream_update *update, blitzdb_stream_id id, uint8_t list_number,
+                                 struct bzd_slice values);
 /** Removes a row, and returns true if it existed. */
 bool bzd_stream_update_remove(struct bzd_stream_update *update, struct bzd_row_name name);
 /** Removes a range of rows. With ::BZD_THEN_A_PUT the range must be a single entry. */

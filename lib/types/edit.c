@@ -17,15 +17,22 @@ blitzdb_status bzd_edit_append(struct bzd_buffer *edits, const struct bzd_edit *
         bzd_buffer_reserve(edits, BZD_EDIT_NUMBERS_MAX + element->size + element->value_size);
     if (status != BLITZDB_OK)
         return status;
-    unsigned parts = bzd_element_parts(element);
+    const bool has_prefix = edit->value_prefix != 0;
+    const unsigned parts = bzd_element_parts(element) | (has_prefix ? BZD_PART_VALUE : 0u);
     uint8_t *to = edits->data + edits->size;
     *to++ = (uint8_t)(edit->kind | parts);
     if (bzd_edit_has_rank(edit->kind))
         to = bzd_put_varint(to, edit->rank);
     to = edit->kind == BZD_EDIT_CUT ? bzd_put_varint(to, edit->count)
                                     : bzd_put_sized(to, bzd_element_name(element));
-    if ((parts & BZD_PART_VALUE) != 0)
-        to = bzd_put_sized(to, bzd_slice_of(element->value, element->value_size));
+    if ((parts & BZD_PART_VALUE) != 0) {
+        to = bzd_put_varint(to, has_prefix + element->value_size);
+        *to = edit->value_prefix;
+        to += has_prefix;
+        if (element->value_size > 0)
+            memcpy(to, element->value, element->value_size);
+        to += element->value_size;
+    }
     if ((parts & BZD_PART_SCORE) != 0)
         to = bzd_put_u64(to, bzd_bits_of_double(element->score));
     if ((parts & BZD_PART_EXPIRY) != 0)

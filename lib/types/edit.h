@@ -25,7 +25,7 @@
 #include "base/codec.h"
 
 /** The most bytes that an edit takes in addition to its name and value. */
-enum { BZD_EDIT_NUMBERS_MAX = 1 + 4 * BZD_VARINT_MAX + 8 };
+enum { BZD_EDIT_NUMBERS_MAX = 2 + 4 * BZD_VARINT_MAX + 8 };
 
 enum bzd_edit_kind {
     BZD_EDIT_PUT = 1,
@@ -52,6 +52,11 @@ enum bzd_element_parts {
  */
 struct bzd_edit {
     enum bzd_edit_kind kind;
+    /**
+     * If this is not 0, it is the first byte of the value, and `element.value` holds the other bytes. This
+     * lets a stream put an entry without first copying its value behind the number of its field list.
+     */
+    uint8_t value_prefix;
     blitzdb_element element;
     uint64_t rank;
     uint64_t count;

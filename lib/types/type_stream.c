@@ -279,10 +279,14 @@ static void make_item(const blitzdb_element *row, uint8_t front[FRONT_SIZE], str
                                        {row->value, row->value_size}}};
 }
 
-static blitzdb_status put_row(struct bzd_tree *trees, const blitzdb_element *row, struct bzd_found *found) {
+static blitzdb_status put_row(struct bzd_tree *trees, const struct bzd_edit *put, struct bzd_found *found) {
     uint8_t front[FRONT_SIZE];
     struct bzd_item item;
-    make_item(row, front, &item);
+    make_item(&put->element, front, &item);
+    if (put->value_prefix != 0) { /* Only an entry has a prefix, and its item has no front. */
+        item.parts[0] = item.parts[1];
+        item.parts[1] = bzd_slice_of(&put->value_prefix, 1);
+    }
     return found->is_there ? bzd_tree_replace(trees, found->places, &item)
                            : bzd_tree_insert(trees, found->places, &item);
 }
@@ -291,22 +295,22 @@ static blitzdb_status put_row(struct bzd_tree *trees, const blitzdb_element *row
  * Puts a pending row and its index item. At the end it removes the old index item, or the new one after a
  * failure. That removal cannot fail, because the item's page is no longer shared.
  */
-static blitzdb_status put_pending(struct bzd_tree *trees, const blitzdb_element *row,
+static blitzdb_status put_pending(struct bzd_tree *trees, const struct bzd_edit *put,
                                   struct bzd_found *found) {
-    const struct bzd_row_name index_item = index_item_of(row),
+    const struct bzd_row_name index_item = index_item_of(&put->element),
                               old = found->is_there ? index_item_of(&found->it.element) : index_item;
     struct bzd_place place;
     if (found->is_there && old.size == index_item.size && memcmp(old.bytes, index_item.bytes, old.size) == 0)
-        return put_row(trees, row, found);
+        return put_row(trees, put, found);
     if (found->is_there && seek(&trees[1], &old, &place) && bzd_tree_own(&trees[1], &place) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     if (seek(&trees[1], &index_item, &place))
-        return put_row(trees, row, found);
+        return put_row(trees, put, found);
     blitzdb_status status = bzd_tree_insert(
         &trees[1], &place, &(struct bzd_item){.parts = {{index_item.bytes, index_item.size}}});
     if (status != BLITZDB_OK)
         return status;
-    status = put_row(trees, row, found);
+    status = put_row(trees, put, found);
     if (status != BLITZDB_OK || found->is_there)
         (void)remove_index_item(trees, status == BLITZDB_OK ? &old : &index_item);
     return status;
@@ -356,8 +360,7 @@ static blitzdb_status cut_some(struct bzd_tree *trees, uint64_t rank, uint64_t *
 
 static blitzdb_status apply(struct bzd_tree *trees, const struct bzd_edit *edit, struct bzd_found *found) {
     if (edit->kind == BZD_EDIT_PUT)
-        return is_pending(edit->element.data) ? put_pending(trees, &edit->element, found)
-                                              : put_row(trees, &edit->element, found);
+        return is_pending(edit->element.data) ? put_pending(trees, edit, found) : put_row(trees, edit, found);
     if (edit->kind == BZD_EDIT_REMOVE)
         return remove_row(trees, found);
     blitzdb_status status = BLITZDB_OK;

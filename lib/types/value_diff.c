@@ -70,8 +70,8 @@ static blitzdb_status advance_by_name(struct gap *gap) {
     if (left_of(before) > 0) {
         const blitzdb_element *old = &before->it.element, *twin = find_in(gap, after, before, &found);
         if (twin == NULL) {
-            status =
-                emit(gap, &(struct bzd_edit){BZD_EDIT_REMOVE, {.data = old->data, .size = old->size}, 0, 0});
+            status = emit(gap, &(struct bzd_edit){.kind = BZD_EDIT_REMOVE,
+                                                  .element = {.data = old->data, .size = old->size}});
             gap->diff->count--;
         }
         if (twin == NULL || left_of(after) == 0 || !have_same_contents(old, twin) ||

@@ -175,7 +175,38 @@ Test(stream, claims) {
                                       &did.removed),
           "/13 bob idle 99 times 0");
     cr_assert_eq(did.removed, 1);
+    shows(blitzdb_stream_list_pending(KEY, &anybody,
+                                      WITH(span, .min_idle_ms = 99, .flags = BLITZDB_STREAM_IDS_ONLY),
+                                      note_pending, NULL, NULL),
+          "/13 - idle 99 times 0");
     shows(blitzdb_stream_deliver(KEY, &ann, NULL, note_entry, NULL, NULL), "");
+}
+
+/* The log keeps the number of the field list, even if no other byte of the value follows it. */
+Test(stream, entry_with_one_empty_value_is_recovered) {
+    OK(blitzdb_stream_add(KEY, parse("a="), parsed,
+                          WITH(options, .flags = BLITZDB_STREAM_GIVEN_ID, .id = {1, 0}), NULL));
+    OK(append(BLITZDB_STREAM_GIVEN_ID, 2, 0));
+
+    reopen();
+
+    shows(blitzdb_stream_range(KEY, NULL, note_entry, NULL, NULL), "/1-0 a/2-0 a=1");
+}
+
+/* A single value goes straight into the stream, without a temporary copy. */
+Test(stream, single_value_is_copied_once) {
+    static const char value[100000];
+    const blitzdb_element field = {"a", 1, value, sizeof value, 0, 0};
+    blitzdb_value *stream;
+    OK(blitzdb_value_create(db, &stream));
+    blitzdb *inside = blitzdb_value_handle(stream);
+    OK(blitzdb_stream_add(inside, NULL, 0, 1, &field, NULL, NULL));
+    const uint64_t allocations = mem_env_calls(disk, MEM_CALL_ALLOC);
+
+    OK(blitzdb_stream_add(inside, NULL, 0, 1, &field, NULL, NULL));
+
+    cr_assert_eq(mem_env_calls(disk, MEM_CALL_ALLOC), allocations);
+    blitzdb_value_destroy(stream);
 }
 
 /* A complete stream can be built without a key, as RESTORE does. */

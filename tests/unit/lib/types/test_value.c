@@ -171,8 +171,9 @@ static void write_by_rank(struct row row) {
     size_t ranks[] = {0, live.count, rng_below(&rng, live.count + 1)};
     size_t rank = ranks[rng_below(&rng, 3)];
     bool replaces = rank < live.count && rng_below(&rng, 4) == 0;
-    if (apply(&live.value,
-              (struct bzd_edit){replaces ? BZD_EDIT_REPLACE : BZD_EDIT_INSERT, element_of(row), rank, 0}))
+    if (apply(&live.value, (struct bzd_edit){.kind = replaces ? BZD_EDIT_REPLACE : BZD_EDIT_INSERT,
+                                             .element = element_of(row),
+                                             .rank = rank}))
         splice_rows(rank, replaces, &row);
 }
 
