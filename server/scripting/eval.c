@@ -103,10 +103,20 @@ static bool fits_cache(struct bzs_call *call, struct bzs_slice text) {
            refuse(call, "ERR The script is larger than script-cache-size");
 }
 
-/** Compiles and pushes the script of an EVAL, and adds it to the cache. */
-static bool compile_sent(lua_State *lua, struct bzs_call *call, struct bzs_slice text) {
+static bool is_cached(const struct bzs_call *call, const char *digest) {
+    return bzs_script_cache_read(&call->server->scripts->cache, bzs_slice_of(digest), NULL, 0) != SIZE_MAX;
+}
+
+/**
+ * Compiles and pushes the script of an EVAL, and adds it to the cache. `is_known_out` is set if the cache had
+ * the script already.
+ */
+static bool compile_sent(lua_State *lua, struct bzs_call *call, struct bzs_slice text, bool *is_known_out) {
     char digest[BZS_DIGEST_SIZE + 1];
-    return fits_cache(call, text) && compile(lua, call, text, digest) && remember(call, digest, text, false);
+    if (!fits_cache(call, text) || !compile(lua, call, text, digest))
+        return false;
+    *is_known_out = is_cached(call, digest);
+    return remember(call, digest, text, false);
 }
 
 /** Compiles and pushes a script from the cache, or from the scripts that a Raft group has replicated. */
@@ -138,7 +148,8 @@ static void drop_stale_scripts(lua_State *lua, uint64_t epoch) {
 
 /**
  * Finds the compiled script of a call, and compiles it if necessary. EVAL looks up a compiled script by its
- * text, which is much faster than computing its digest.
+ * text, which is much faster than computing its digest. Some programs put their arguments into the text, so a
+ * compiled script is kept only when its text has been seen before.
  */
 static bool find(lua_State *lua, struct bzs_call *call, enum bzs_lua_registry_key table_key,
                  struct bzs_lua_target *target) {
@@ -148,11 +159,15 @@ static bool find(lua_State *lua, struct bzs_call *call, enum bzs_lua_registry_ke
     lua_pushlstring(lua, name.data, name.size);
     lua_rawget(lua, 1);
     if (lua_isnil(lua, -1)) {
-        if (!(table_key == BZS_LUA_BY_TEXT ? compile_sent(lua, call, name) : compile_cached(lua, call, name)))
+        bool is_known = true;
+        if (!(table_key == BZS_LUA_BY_TEXT ? compile_sent(lua, call, name, &is_known)
+                                           : compile_cached(lua, call, name)))
             return false;
-        lua_pushlstring(lua, name.data, name.size);
-        lua_pushvalue(lua, -2);
-        lua_rawset(lua, 1);
+        if (is_known) {
+            lua_pushlstring(lua, name.data, name.size);
+            lua_pushvalue(lua, -2);
+            lua_rawset(lua, 1);
+        }
     }
     lua_rawgeti(lua, -1, DIGEST);
     target->name = lua_tostring(lua, -1);
@@ -191,9 +206,8 @@ static bool load(lua_State *lua, struct bzs_call *call, void *context) {
     if (!fits_cache(call, text))
         return false;
     SHA1Data((const uint8_t *)text.data, text.size, digest);
-    const bool is_cached =
-        bzs_script_cache_read(&call->server->scripts->cache, bzs_slice_of(digest), NULL, 0) != SIZE_MAX;
-    if ((!is_cached && !compile(lua, call, text, digest)) || !remember(call, digest, text, true))
+    if ((!is_cached(call, digest) && !compile(lua, call, text, digest)) ||
+        !remember(call, digest, text, true))
         return false;
     bzs_reply_text(call->reply, digest);
     return true;

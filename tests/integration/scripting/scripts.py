@@ -182,6 +182,15 @@ def case_loading_again(_, client):
     expect(client.ask("EVALSHA", digest("return 'sent'"), 0) == b"sent", "it is now kept as a loaded script")
 
 
+def case_scripts_that_run_once_are_not_kept_compiled(_, client):
+    body = "a = a + 1 " * 100
+    for number in range(1000):
+        expect(client.ask("EVAL", "local a = %d %s return a" % (number, body), 0) == number + 100, "the script runs")
+    used = int(client.info()["used_memory_lua"])
+    expect(used < 1000000, "the interpreters hold %d bytes" % used)
+    expect(client.ask("EVALSHA", digest("local a = 0 %s return a" % body), 0) == 100, "the cache still has its text")
+
+
 def case_cache_is_bounded(_, client):
     client.ask("CONFIG", "SET", "script-cache-size", 30000)
     client.ask("SCRIPT", "LOAD", "return 'loaded'")
