@@ -18,6 +18,7 @@ find_package(Threads REQUIRED)
 add_library(bench_common STATIC
     store.cc
     store_blitzdb.cc
+    store_floor.cc
     store_map.cc
     workload.cc
     measure.cc

@@ -5,6 +5,7 @@
  * Every thread writes values of 100 bytes to keys of 16 bytes, which it draws from all keys of one database.
  * A round runs one thread and then two, for MS milliseconds each. The figures are medians over the rounds,
  * and count keys, not batches. The WAL is written below the current directory, and synced each second.
+ * The workload set-file is the floor for set-wal: each SET has no WAL, and is also appended to a plain file.
  */
 #include <err.h>
 #include <ftw.h>
@@ -17,6 +18,7 @@
 #include <string.h>
 #include <sys/resource.h>
 #include <time.h>
+#include <unistd.h>
 
 #include <blitzdb/blitzdb.h>
 #include <blitzdb/index.h>
@@ -30,6 +32,7 @@ struct workload {
     bool inserts;        /**< Every key is new. */
     bool expires;        /**< Every write sets a time to live. */
     bool is_logged;
+    bool has_file;   /**< Each thread appends its keys and values to a file, and syncs it at the end. */
     bool is_indexed; /**< The values begin with two random numbers, each of which has an index. */
 };
 
@@ -42,6 +45,7 @@ static const struct workload workloads[] = {
     {"batch-insert", 16, .inserts = true},
     {"batch-expiry", 16, .expires = true},
     {"set-wal", 1, .is_logged = true},
+    {"set-file", 1, .has_file = true},
     {"batch-wal", 16, .is_logged = true},
     {"set-indexed", 1, .is_indexed = true},
 };
@@ -68,13 +72,42 @@ static void check(blitzdb_status status) {
         errx(1, "%s", blitzdb_status_text(status));
 }
 
+/** A plain file with a buffer as large as the writes of the WAL. */
+struct plain_file {
+    int fd;
+    size_t used;
+    char buffer[64 * 1024];
+};
+
+static void open_plain_file(struct plain_file *file) {
+    char name[] = "bench-scaling-XXXXXX";
+    file->used = 0;
+    file->fd = mkstemp(name);
+    if (file->fd < 0 || unlink(name) != 0)
+        err(1, "cannot make a file");
+}
+
+static void append(struct plain_file *file, const void *key, const void *value) {
+    if (file->used + KEY_SIZE + VALUE_SIZE > sizeof file->buffer) {
+        if (write(file->fd, file->buffer, file->used) != (ssize_t)file->used)
+            err(1, "cannot write a file");
+        file->used = 0;
+    }
+    memcpy(file->buffer + file->used, key, KEY_SIZE);
+    memcpy(file->buffer + file->used + KEY_SIZE, value, VALUE_SIZE);
+    file->used += KEY_SIZE + VALUE_SIZE;
+}
+
 static void *write_until_stopped(void *argument) {
     struct writer *writer = argument;
     const struct workload *workload = writer->workload;
     uint64_t random = writer->seed, written = 0, value[VALUE_SIZE / 8 + 1] = {0};
     const blitzdb_set_options *options = workload->expires ? &expiry : NULL;
     blitzdb_batch *batch;
+    struct plain_file file;
     check(blitzdb_batch_create(writer->db, &batch));
+    if (workload->has_file)
+        open_plain_file(&file);
     while (!atomic_load_explicit(&is_stopping, memory_order_relaxed)) {
         random = random * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
         const uint64_t key[KEY_SIZE / 8] = {(random >> 32) * key_count >> 32, workload->inserts ? random : 0};
@@ -85,12 +118,16 @@ static void *write_until_stopped(void *argument) {
         }
         check(workload->batch_size == 1 ? blitzdb_set(writer->db, key, sizeof key, value, size)
                                         : blitzdb_batch_set(batch, key, sizeof key, value, size, options));
+        if (workload->has_file)
+            append(&file, key, value);
         written++;
         if (workload->batch_size > 1 && blitzdb_batch_count(batch) == workload->batch_size) {
             check(blitzdb_batch_commit(batch, BLITZDB_DURABILITY_DEFAULT, NULL));
             blitzdb_batch_clear(batch);
         }
     }
+    if (workload->has_file && (fdatasync(file.fd) != 0 || close(file.fd) != 0))
+        err(1, "cannot sync a file");
     blitzdb_batch_destroy(batch);
     writer->written = written;
     return NULL;

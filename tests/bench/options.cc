@@ -5,6 +5,8 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "stores.h"
+
 namespace bench {
 
 Options::Options(int count, char **words, const char *help) : words_(words + 1, words + count) {
@@ -89,6 +91,7 @@ void Options::refuse_name() const {
 
 std::vector<KnownStore> choose_stores(const Options &options) {
     std::vector<KnownStore> known = known_stores();
+    known.push_back({"floor", false, false, open_floor}); // It is no store, so it must be asked for.
     std::vector<std::string> names = options.list();
     std::string all;
     for (const KnownStore &store : known)
