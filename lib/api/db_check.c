@@ -150,7 +150,8 @@ static blitzdb_status collect(struct inspection *inspection, struct bzd_salvage 
                        (unsigned long long)salvage->patches_skipped);
     if (status == BLITZDB_OK && salvage->copies_lost > 0)
         bzd_check_note(check, ".", 0, 0,
-                       "%llu renamed or copied keys may be missing, because their source is lost",
+                       "%llu renamed or copied keys or moved list elements may be missing, because their "
+                       "source is lost",
                        (unsigned long long)salvage->copies_lost);
     check->result.keys += bzd_store_count_all(&salvage->store, NULL);
     return status;

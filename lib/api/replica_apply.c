@@ -81,13 +81,14 @@ static bzd_ref find_key(const struct bzd_store *store, unsigned keyspace, struct
  * already removed it as expired, despite SWEEP_DELAY_MS (db_replica.c).
  */
 static bool lacks_key(const struct bzd_store *store, const struct bzd_record *record) {
-    bool copies = bzd_record_is_copy(record->type);
-    if (!copies && record->type != BZD_RECORD_EDIT && record->type != BZD_RECORD_PATCH &&
+    struct bzd_shard *shard;
+    if (bzd_record_is_copy(record->type) && bzd_store_find_source(store, record, &shard) == 0)
+        return true;
+    const bool pushes = record->type == BZD_RECORD_COPY_ELEMENT && (record->count & BZD_ELEMENT_CREATES) == 0;
+    if (!pushes && record->type != BZD_RECORD_EDIT && record->type != BZD_RECORD_PATCH &&
         record->type != BZD_RECORD_EXPIRE_AT)
         return false;
-    unsigned keyspace = copies ? (unsigned)record->number : record->keyspace;
-    struct bzd_shard *shard;
-    bzd_ref ref = find_key(store, keyspace, copies ? record->value : record->key, &shard);
+    bzd_ref ref = find_key(store, record->keyspace, record->key, &shard);
     return ref == 0 || (record->collection == BLITZDB_TYPE_HASH && lacks_field(shard, ref, record));
 }
 

@@ -1,7 +1,8 @@
 /*
  * An EDIT depends on all earlier edits. If salvage skips a damaged part of the WAL, a collection that was
  * changed there keeps its earlier state until a record replaces it. If the damaged part held a record that
- * replaced the collection, salvage may apply the later edits to the old collection.
+ * replaced the collection, salvage may apply the later edits to the old collection. A COPY_ELEMENT whose
+ * source has kept an earlier state is skipped and counted, so its target keeps an earlier state too.
  *
  * A PATCH also depends on earlier records. After a damaged part, salvage skips and counts the PATCHes for
  * each key until a record replaces that key's whole value. If the damage is between the snapshot's start and
@@ -81,10 +82,11 @@ blitzdb_status bzd_salvage_take(void *user, const struct bzd_record *record) {
             salvage->patches_skipped++;
             return BLITZDB_OK;
         }
-        if (record->type == BZD_RECORD_COPY || record->type == BZD_RECORD_COPY_STRING)
-            salvage->copies_lost += !has_key(&salvage->store, (unsigned)record->number, record->value);
         status = note_intact(salvage, record);
     }
+    struct bzd_shard *shard;
+    if (bzd_record_is_copy(record->type))
+        salvage->copies_lost += bzd_store_find_source(&salvage->store, record, &shard) == 0;
     salvage->patches_taken += record->type == BZD_RECORD_PATCH || record->type == BZD_RECORD_ATTACH_TAIL;
     return status == BLITZDB_OK ? bzd_store_apply(&salvage->store, record) : status;
 }

@@ -24,7 +24,7 @@ struct bzd_salvage {
     const struct bzd_check *check;
     uint64_t gaps; /**< the number of gaps in the log before the latest record */
     uint64_t patches_taken, patches_skipped;
-    uint64_t copies_lost; /**< the number of copy records whose source was missing after a gap */
+    uint64_t copies_lost; /**< the number of copy records whose source was missing or outdated */
 };
 
 /** Initializes a zeroed structure. It may return NO_MEMORY. */

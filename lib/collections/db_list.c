@@ -130,6 +130,7 @@ static blitzdb_status run_rotate(struct bzd_editing *editing, const struct bzd_r
      * `taken`.
      */
     move.put.element.data = editing->taken.data + editing->taken.size - move.put.element.size;
+    bzd_editing_name_source(editing, editing, &move);
     move.take.rank += request->number == BLITZDB_LIST_TAIL && request->flags == BLITZDB_LIST_HEAD;
     editing->outcome.added = editing->outcome.removed = 1;
     const bool is_piggybacked = bzd_editing_piggyback(editing, &move.take);

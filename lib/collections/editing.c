@@ -12,6 +12,7 @@ blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject
     editing->core = subject.txn != NULL ? subject.txn->core : subject.keyless->handle.core;
     editing->has_read_view = false;
     editing->puts = NULL;
+    editing->source = NULL;
     editing->ways = editing->reversed_bytes = editing->piggyback_count = editing->expired_fields = 0;
     editing->edits = (struct bzd_buffer){.env = &editing->core->env};
     editing->taken = (struct bzd_buffer){.env = &editing->core->env};
@@ -70,7 +71,7 @@ int bzd_editing_keep(void *editing, const blitzdb_element *element) {
 
 static __attribute__((noinline)) struct bzd_record record_of(const struct bzd_editing *editing) {
     const struct bzd_txn_key *txn_key = editing->subject.txn_key;
-    return (struct bzd_record){
+    struct bzd_record record = {
         .type = txn_key->present ? BZD_RECORD_EDIT : BZD_RECORD_MAKE,
         .keyspace = txn_key->keyspace,
         .key = txn_key->key,
@@ -79,6 +80,13 @@ static __attribute__((noinline)) struct bzd_record record_of(const struct bzd_ed
         .version = editing->value.version,
         .collection = editing->value.type->number,
     };
+    if (editing->source != NULL) {
+        record.type = BZD_RECORD_COPY_ELEMENT;
+        record.value = editing->source->key;
+        record.number = editing->source->keyspace;
+        record.count = editing->source_flags;
+    }
+    return record;
 }
 
 /** Returns the current number of elements, as bzd_value_length() counts them. */
@@ -179,6 +187,8 @@ static blitzdb_status apply_piggybacks(struct bzd_editing *editing) {
 
 static __attribute__((noinline)) blitzdb_status log_edits(struct bzd_editing *editing,
                                                           const struct bzd_edit *edit) {
+    if (editing->source != NULL)
+        return BLITZDB_OK;
     blitzdb_status status = bzd_editing_append(&editing->edits, editing->edits_room, edit);
     for (unsigned i = 0; i < editing->piggyback_count && status == BLITZDB_OK; i++)
         status = bzd_editing_append(&editing->edits, editing->edits_room, &editing->piggybacks[i]);
@@ -451,7 +461,7 @@ static blitzdb_status stage(struct bzd_editing *editing) {
         return BLITZDB_OK;
     }
     struct bzd_record record = record_of(editing);
-    editing->value.version += record.type == BZD_RECORD_EDIT;
+    editing->value.version += subject->txn_key->present;
     return bzd_txn_put(subject->txn, subject->txn_key, &editing->value, &record);
 }
 
@@ -466,6 +476,29 @@ blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status statu
     if (editing->edits.data != NULL && editing->edits.data != editing->edits_room)
         bzd_buffer_deinit(&editing->edits);
     return status;
+}
+
+/*
+ * A COPY_ELEMENT record interrupts a parallel replay, so it must save at least SAVED_BYTES_MIN bytes. It is
+ * not used during a snapshot, which would have to keep the source list with all elements that leave it
+ * meanwhile. The snapshot of a follower has no such choice, and the follower stops applying frames when the
+ * kept lists exceed their budget (copy_sources.h). A leader therefore does not name a list that is large.
+ */
+void bzd_editing_name_source(struct bzd_editing *to, const struct bzd_editing *from,
+                             const struct bzd_move *move) {
+    enum { SAVED_BYTES_MIN = 768, REPLICATED_LIST_BYTES_MAX = 8 << 20 };
+    const struct bzd_core *core = to->core;
+    if (move->put.element.size < from->subject.txn_key->key.size + SAVED_BYTES_MIN ||
+        from->value.type != &bzd_type_list || !bzd_txn_may_log_parts(to->subject.txn) ||
+        core->checkpoint.window != BZD_WINDOW_CLOSED ||
+        (core->uses_consensus && bzd_value_bytes(&from->value) > REPLICATED_LIST_BYTES_MAX))
+        return;
+    to->source = from->subject.txn_key;
+    to->source_flags = (uint32_t)from->value.version << BZD_ELEMENT_FLAG_BITS |
+                       (move->take.rank > 0 ? BZD_ELEMENT_FROM_TAIL : 0u) |
+                       (move->put.kind == BZD_EDIT_PUT ? BZD_ELEMENT_TO_TAIL : 0u) |
+                       (to->subject.txn_key->present ? 0u : BZD_ELEMENT_CREATES) |
+                       (to == from ? BZD_ELEMENT_ROTATES : 0u);
 }
 
 /** Stages a new collection of one element. */
@@ -493,6 +526,7 @@ blitzdb_status bzd_editing_move(struct bzd_editing *from, struct bzd_editing *to
         (bzd_place_is_shared(move->source.places) ||
          (bzd_is_optimistic(txn->db) && bzd_page_is_compact(move->source.places->page))))
         return BLITZDB_CONDITION_FAILED;
+    bzd_editing_name_source(to, from, move);
     if (txn->core->logging &&
         (log_edits(from, &move->take) != BLITZDB_OK || (puts && log_edits(to, &move->put) != BLITZDB_OK)))
         return BLITZDB_NO_MEMORY;

@@ -35,6 +35,9 @@ struct bzd_editing {
     struct bzd_value value;
     bool has_read_view;      /**< `value` is retained, so edits copy the pages that they change. */
     struct bzd_buffer edits; /**< the encoded edits so far, if they are logged */
+    /** If this is not NULL, a COPY_ELEMENT record that names this key is logged instead of the edits. */
+    const struct bzd_txn_key *source;
+    uint32_t source_flags; /**< the flags of that record */
     /** The elements that are passed to the caller afterwards, encoded as PUTs, or else an undo log. */
     struct bzd_buffer taken;
     uint64_t ways;           /**< an upper bound on the root-to-leaf paths that the edits have copied */
@@ -152,6 +155,14 @@ struct bzd_move {
     struct bzd_edit take, put;
     struct bzd_found source, target;
 };
+
+/**
+ * Arranges for the edits of `to` to be logged as a COPY_ELEMENT record, if the moved element is a large
+ * element of a list and the record is safe. Call it before any edit. `to` and `from` are the same for a
+ * rotation. Otherwise the record of `to` must be added before any record of `from`.
+ */
+void bzd_editing_name_source(struct bzd_editing *to, const struct bzd_editing *from,
+                             const struct bzd_move *move);
 
 /**
  * Moves an element to another key without copying pages. The transaction must do nothing else, and must abort

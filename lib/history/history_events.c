@@ -137,7 +137,7 @@ static void visit_map(struct bzd_walk *walk, const struct bzd_record *record, ui
 
 static void visit(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position) {
     struct listing *listing = walk->user;
-    if (position < listing->first)
+    if (position < listing->first || record->type == BZD_RECORD_COPY_ELEMENT)
         return;
     if (bzd_record_is_copy(record->type))
         listing->copied_at = position;

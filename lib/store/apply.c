@@ -215,15 +215,58 @@ static blitzdb_status adopt(struct bzd_store *store, const struct bzd_record *re
     return status;
 }
 
+bzd_ref bzd_store_find_source(const struct bzd_store *store, const struct bzd_record *record,
+                              struct bzd_shard **shard_out) {
+    const unsigned keyspace = (unsigned)record->number;
+    const uint64_t hash = bzd_store_hash(store, keyspace, record->value);
+    *shard_out = &store->shards[bzd_store_shard_index(store, hash)];
+    const bzd_ref ref = bzd_table_find(bzd_shard_table(*shard_out, keyspace), hash, record->value);
+    if (ref == 0 || record->type != BZD_RECORD_COPY_ELEMENT)
+        return ref;
+    struct bzd_value source;
+    bzd_shard_value(*shard_out, ref, &source);
+    const uint32_t difference = ((uint32_t)source.version << BZD_ELEMENT_FLAG_BITS) ^ record->count;
+    return source.type == &bzd_type_list && difference >> BZD_ELEMENT_FLAG_BITS == 0 ? ref : 0;
+}
+
+/** Applies the EDIT or MAKE that a COPY_ELEMENT stands for. `ref` is the entry of its source in `shard`. */
+static blitzdb_status copy_element(struct bzd_store *store, const struct bzd_record *record,
+                                   const struct bzd_shard *shard, bzd_ref ref, bool locks) {
+    const uint32_t flags = record->count;
+    struct bzd_value source;
+    bzd_shard_value(shard, ref, &source);
+    const uint64_t rank = (flags & BZD_ELEMENT_FROM_TAIL) != 0 ? bzd_value_count(&source) - 1 : 0;
+    struct bzd_decoded decoded;
+    bzd_value_at(&source, rank, &decoded);
+
+    struct bzd_buffer edits = {.env = store->env};
+    struct bzd_edit step = {.kind = BZD_EDIT_CUT, .rank = rank, .count = 1};
+    blitzdb_status status = (flags & BZD_ELEMENT_ROTATES) != 0 ? bzd_edit_append(&edits, &step) : BLITZDB_OK;
+    step.kind = (flags & BZD_ELEMENT_TO_TAIL) != 0 ? BZD_EDIT_PUT : BZD_EDIT_INSERT;
+    step.element = decoded.element;
+    step.rank = 0;
+    if (status == BLITZDB_OK)
+        status = bzd_edit_append(&edits, &step);
+
+    struct bzd_record expanded = *record;
+    expanded.type = (flags & BZD_ELEMENT_CREATES) != 0 ? BZD_RECORD_MAKE : BZD_RECORD_EDIT;
+    expanded.collection = BLITZDB_TYPE_LIST;
+    expanded.value = bzd_slice_of(edits.data, edits.size);
+    if (status == BLITZDB_OK)
+        status = apply_to_key(store, &expanded, NULL, locks);
+    bzd_buffer_deinit(&edits);
+    return status;
+}
+
 /**
- * Applies a COPY or COPY_STRING. These occur only in the log, where no other thread applies records
+ * Applies a record that reads another key. These occur only in the log, where no other thread applies records
  * meanwhile.
  */
 static blitzdb_status copy(struct bzd_store *store, const struct bzd_record *record, bool locks) {
-    unsigned keyspace = (unsigned)record->number;
-    uint64_t hash = bzd_store_hash(store, keyspace, record->value);
-    const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
-    bzd_ref ref = bzd_table_find(bzd_shard_table(shard, keyspace), hash, record->value);
+    struct bzd_shard *shard;
+    bzd_ref ref = bzd_store_find_source(store, record, &shard);
+    if (record->type == BZD_RECORD_COPY_ELEMENT)
+        return ref != 0 ? copy_element(store, record, shard, ref, locks) : BLITZDB_OK;
     if (ref == 0 ||
         bzd_entry_is_string(bzd_arena_at(shard->arena, ref)) != (record->type == BZD_RECORD_COPY_STRING))
         return remove_key(store, record, locks);
@@ -299,6 +342,7 @@ static blitzdb_status apply_any(struct bzd_store *store, const struct bzd_record
         return BLITZDB_OK;
     case BZD_RECORD_COPY:
     case BZD_RECORD_COPY_STRING:
+    case BZD_RECORD_COPY_ELEMENT:
         return copy(store, record, locks);
     case BZD_RECORD_ATTACH:
         return attach(store, record);

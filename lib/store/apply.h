@@ -25,5 +25,11 @@ blitzdb_status bzd_store_apply_locked(struct bzd_store *store, const struct bzd_
  */
 blitzdb_status bzd_store_apply_to_shard(struct bzd_shard *shard, uint64_t hash,
                                         const struct bzd_record *record);
+/**
+ * Finds the entry that a record reads (bzd_record_is_copy()), without locking. Returns 0 if that key is
+ * absent, or if it is not the list that a COPY_ELEMENT expects.
+ */
+bzd_ref bzd_store_find_source(const struct bzd_store *store, const struct bzd_record *record,
+                              struct bzd_shard **shard_out);
 
 #endif

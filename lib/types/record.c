@@ -39,6 +39,7 @@ static const uint8_t fields_of[] = {
     [BZD_RECORD_WIDE_MAP] = HAS_VALUE,
     [BZD_RECORD_JOIN] = HAS_NUMBER | HAS_COUNT,
     [BZD_RECORD_ATTACH_TAIL] = HAS_KEY | HAS_NUMBER | HAS_VALUE,
+    [BZD_RECORD_COPY_ELEMENT] = HAS_KEY | HAS_VERSION | HAS_NUMBER | HAS_COUNT | HAS_VALUE,
 };
 
 size_t bzd_record_size(const struct bzd_record *record) {

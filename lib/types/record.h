@@ -35,6 +35,7 @@
  *     19 WIDE_MAP     v size  pairs of v selected  v stored, for the keyspaces in which the two differ
  *     20 JOIN         v number  v elements
  *     21 ATTACH_TAIL  0  v name size  name  v offset (not 0)  v size  bytes
+ *     22 COPY_ELEMENT k  v key size  key  v version  v keyspace of the source  v flags  v size  its key
  *
  *     range:          v size (not 0)  bytes  v offset
  *
@@ -49,6 +50,12 @@
  * build a collection without a key, and ADOPT assigns it to a key. COPY reads another key, so a snapshot must
  * not have a later state of that key (snapshot/copy_sources.h).
  *
+ * COPY_ELEMENT pushes the first or last element of a source list onto the list of the key. It stands for an
+ * EDIT of a list with this version, or for a MAKE without an expiry, as its flags say (::bzd_element_flags).
+ * It changes only its own key, so a move between two lists continues with an EDIT or DEL of the source. As
+ * with COPY, a snapshot must not have a later state of the source. The record does nothing unless the source
+ * is a list with the expected version, because salvage may have skipped earlier edits of the source.
+ *
  * ATTACH_TAIL replaces the bytes of an attachment from the offset on. It does nothing to an attachment that
  * is absent or shorter, which a snapshot can have only if a later record shortens or replaces the attachment.
  *
@@ -58,8 +65,8 @@
  * Keyspaces in records are the stored ones; MAP says which stored one a user's number means (SWAPDB changes
  * it). A record is valid if the type is known, every size is within the bytes there are and within its limit
  * (keys and values 512 MiB), the keyspace is below 1024, a FLUSH names none above 15, and the expiry is at
- * most 2^47, the version below 2^48, and the edits are valid for their type. The callers check the contents
- * of a map, and whether a batch is complete.
+ * most 2^47, the version below 2^48, the flags below 2^32, and the edits are valid for their type. The
+ * callers check the contents of a map, and whether a batch is complete.
  */
 #ifndef BZD_RECORD_H
 #define BZD_RECORD_H
@@ -95,6 +102,16 @@ enum bzd_record_type {
     BZD_RECORD_WIDE_MAP = 19,
     BZD_RECORD_JOIN = 20,
     BZD_RECORD_ATTACH_TAIL = 21,
+    BZD_RECORD_COPY_ELEMENT = 22,
+};
+
+/** The flags of a COPY_ELEMENT record. The 28 bits above them are the lowest bits of the source's version. */
+enum bzd_element_flags {
+    BZD_ELEMENT_FROM_TAIL = 1, /**< The element is the last one of the source instead of the first. */
+    BZD_ELEMENT_TO_TAIL = 2,   /**< The element is appended instead of prepended. */
+    BZD_ELEMENT_CREATES = 4,   /**< The record stands for a MAKE instead of an EDIT. */
+    BZD_ELEMENT_ROTATES = 8,   /**< The source is the key itself, and the edits first remove the element. */
+    BZD_ELEMENT_FLAG_BITS = 4,
 };
 
 enum {
@@ -118,7 +135,7 @@ struct bzd_record {
         number; /**< The count of a BATCH, the bit set of a FLUSH, the map of a MAP, the keyspace of a
                    COPY or WIDE_FLUSH, the offset of an ATTACH_TAIL, or the number that identifies parts. */
     uint64_t version;
-    uint32_t count;      /**< the number of elements */
+    uint32_t count;      /**< the number of elements, or the flags of a COPY_ELEMENT */
     unsigned collection; /**< the ::blitzdb_type that the edits are for */
 };
 
@@ -133,7 +150,7 @@ static inline bool bzd_record_is_patch(enum bzd_record_type type) {
 
 /** Returns true if the record reads another key. */
 static inline bool bzd_record_is_copy(enum bzd_record_type type) {
-    return type == BZD_RECORD_COPY || type == BZD_RECORD_COPY_STRING;
+    return type == BZD_RECORD_COPY || type == BZD_RECORD_COPY_STRING || type == BZD_RECORD_COPY_ELEMENT;
 }
 
 static inline bool bzd_record_is_map(enum bzd_record_type type) {

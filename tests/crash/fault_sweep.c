@@ -144,7 +144,7 @@ static void do_writes(struct sweep *sweep) {
         do_operation(sweep, &operations[i]);
 }
 
-/** Small ones of each type, and a large one whose type changes from fault to fault. */
+/** Small ones of each type, and a large one whose type changes from fault to fault; then list moves. */
 static void do_collections(struct sweep *sweep) {
     uint32_t type = BLITZDB_TYPE_HASH + (uint32_t)((totals.seed + sweep->fault.nth) % OPERATION_ALL_TYPES);
     const struct operation operations[] = {
@@ -155,6 +155,9 @@ static void do_collections(struct sweep *sweep) {
         : type == BLITZDB_TYPE_JSON ? operation_document(OPERATION_TXN)
                                     : operation_each_type(OPERATION_TXN, STEP_ADD, 2, 2),
         operation_large(STEP_RENAME, type),
+        operation_elements(STEP_PUSH, BLITZDB_TYPE_LIST, OPERATION_REFERENCED, 2),
+        operation_elements(STEP_MOVE, BLITZDB_TYPE_LIST, 0, 1),
+        operation_elements(STEP_MOVE, BLITZDB_TYPE_LIST, 0, 1),
     };
     for (size_t i = 0; i < sizeof(operations) / sizeof(operations[0]); i++)
         do_operation(sweep, &operations[i]);

@@ -59,7 +59,8 @@ static void run_length(struct power_spec *spec, size_t length, unsigned letters,
 /** What takes a large collection through log and snapshot, and is too long to be among all sequences. */
 static void run_stories(uint64_t seed, struct power_counts *counts) {
     static const char *const stories[] = {"store,elements,snapshot,rename",
-                                          "store,rename,reopen,elements,snapshot"};
+                                          "store,rename,reopen,elements,snapshot",
+                                          "moves,snapshot,moves,reopen,moves"};
     struct power_spec spec;
     for (unsigned i = 0; i < sizeof stories / sizeof stories[0] * POWER_MODES; i++) {
         counts->failures += !power_spec_set(&spec, stories[i / POWER_MODES]);

@@ -306,6 +306,19 @@ static blitzdb *make_attachment_tail(const char *path) {
     return db;
 }
 
+/** The WAL has COPY_ELEMENT records with every flag, and their first source is in the snapshot. */
+static blitzdb *make_list_moves(const char *path) {
+    blitzdb *db = open_golden(path, 0);
+    run(db, operation_elements(STEP_ADD, BLITZDB_TYPE_LIST, OPERATION_REFERENCED, 4));
+    need_ok(blitzdb_snapshot(db, NULL), "snapshot");
+    for (unsigned ends = 0; ends < 3; ends++)
+        need_ok(blitzdb_list_move(db, "l0", 2, ends % 2, "l1", 2, ends / 2, NULL, NULL, NULL), "move");
+    need_ok(blitzdb_list_move(db, "l1", 2, BLITZDB_LIST_TAIL, "l1", 2, BLITZDB_LIST_HEAD, NULL, NULL, NULL),
+            "rotate");
+    note(db);
+    return db;
+}
+
 /** All keys end up in the first 16 keyspaces, so the directory opens with the default options. */
 static blitzdb *make_many_keyspaces(const char *path) {
     blitzdb *db = open_golden(path, 0);
@@ -426,6 +439,7 @@ static const struct {
     {"many_keyspaces", make_many_keyspaces, false, false},
     {"json", make_json, false, false},
     {"attachment_tail", make_attachment_tail, false, false},
+    {"list_moves", make_list_moves, false, false},
 };
 
 static void write_directory(const char *base, size_t index) {

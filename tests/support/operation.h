@@ -30,6 +30,8 @@
 #define OPERATION_ALL_TYPES 6
 /** An element is a number in decimal; from this one on, filled up with dots to as many bytes as it says. */
 #define OPERATION_LONG 240
+/** The move of a list element of this size is logged as a COPY_ELEMENT record. */
+#define OPERATION_REFERENCED 800
 
 /** What a step does to its key. */
 enum step_kind {
@@ -141,6 +143,12 @@ struct operation operation_queue(enum operation_kind kind);
 /** A batch, transaction or section that writes a JSON document of several pieces, and changes three of them.
  */
 struct operation operation_document(enum operation_kind kind);
+
+/**
+ * A section that pushes two elements onto the list "l0", moves up to two elements to "l1", and rotates "l1".
+ * The elements have `size` bytes or one more.
+ */
+struct operation operation_moves(unsigned size);
 
 /** Makes the call; `db` is the handle of keyspace 0. */
 blitzdb_status operation_run(blitzdb *db, const struct operation *operation);

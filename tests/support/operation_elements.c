@@ -46,6 +46,15 @@ struct operation operation_document(enum operation_kind kind) {
     return operation;
 }
 
+struct operation operation_moves(unsigned size) {
+    static const enum step_kind steps[] = {STEP_MOVE, STEP_PUSH, STEP_MOVE, STEP_MOVE};
+    struct operation operation = {.kind = OPERATION_SECTION, .step_count = 4};
+    for (unsigned i = 0; i < 4; i++)
+        operation.steps[i] = operation_elements(steps[i], BLITZDB_TYPE_LIST, size, 2).steps[0];
+    strcpy(operation.steps[3].key, "l1");
+    return operation;
+}
+
 blitzdb_element *step_elements(const struct step *step) {
     size_t room = OPERATION_TEXT_MAX + step->first + step->count;
     size_t text_size = strlen(step->text);

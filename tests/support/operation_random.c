@@ -92,11 +92,18 @@ static void random_collection_step(struct rng *rng, enum operation_kind kind, st
         step->kind =
             (enum step_kind)(STEP_ADD + (rng_below(rng, 8) == 0 ? 0 : rng_below(rng, end - STEP_ADD)));
     while (!step_takes(step->kind, step->type));
+    const bool is_job = rng_below(rng, 8) == 0; /* Large elements move between lists, as in a job queue. */
+    if (is_job) {
+        step->type = BLITZDB_TYPE_LIST;
+        step->kind = end > STEP_MOVE && rng_below(rng, 4) != 0 ? STEP_MOVE : STEP_PUSH;
+    }
     step->keyspace = random_collection_key(rng, step->type, step->key);
     step->other_keyspace = random_collection_key(rng, step->type, step->other);
     if (step->kind == STEP_MOVE)
         step->other_keyspace = step->keyspace;
     random_elements(rng, step);
+    if (is_job && step->count <= 4)
+        step->first += OPERATION_REFERENCED;
     step->number = (int64_t)rng_below(rng, 21) - 10;
     (void)snprintf(step->text, sizeof(step->text), "%" PRIu64, rng_below(rng, 2000));
     if (rng_below(rng, 4) < (step->kind == STEP_EXPIRE_FIELDS ? 3u : 1u))

@@ -35,7 +35,7 @@
 /** Longest sequence. */
 #define POWER_LENGTH_MAX 6
 /** Operations there are; the first ::POWER_CORE_LETTERS of them are those that matter most. */
-#define POWER_LETTERS 19
+#define POWER_LETTERS 20
 #define POWER_CORE_LETTERS 7
 /** Those behind so many are on collections. */
 #define POWER_STRING_LETTERS 14

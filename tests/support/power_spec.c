@@ -23,7 +23,7 @@ const struct power_letter power_letters[POWER_LETTERS] = {
     {"snapshot", 0, false},    {"rotate", 0, false},    {"sync", 0, false},        {"reopen", 0, true},
     {"late-set", 2000, false}, {"pump", 1000, false},   {"append", 0, false},      {"increment", 0, false},
     {"flush-all", 0, false},   {"txn", 0, false},       {"elements", 0, false},    {"store", 0, false},
-    {"rename", 0, false},      {"set-range", 0, false}, {"copy-string", 0, false},
+    {"rename", 0, false},      {"set-range", 0, false}, {"copy-string", 0, false}, {"moves", 0, false},
 };
 
 /** A single operation whose value tells the position. */
@@ -98,7 +98,9 @@ static struct operation of_letter(unsigned letter, size_t position, uint64_t see
 
 struct operation power_operation(unsigned letter, size_t position, uint64_t seed) {
     struct rng dice = {seed + position};
-    struct operation operation = of_letter(letter, position, seed);
+    struct operation operation = letter == POWER_LETTERS - 1
+                                     ? operation_moves(OPERATION_REFERENCED + 2 * (unsigned)position)
+                                     : of_letter(letter, position, seed);
     operation.is_optimistic = operation.kind == OPERATION_SECTION && rng_below(&dice, 3) != 0;
     operation.pauses = (unsigned)rng_below(&dice, 1 << OPERATION_STEPS_MAX);
     return operation;

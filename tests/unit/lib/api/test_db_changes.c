@@ -96,6 +96,7 @@ static void operate(unsigned count) {
 
 static int deliver_and_operate(void *user, const void *bytes, size_t size) {
     operate(3);
+    run(operation_moves(OPERATION_REFERENCED + (unsigned)rng_below(&rng, 100)));
     return deliver(user, bytes, size);
 }
 
@@ -342,6 +343,7 @@ static bool meets_fault(struct mem_env *env, struct mem_env_fault fault, bool is
     run(operation_joined(OPERATION_BATCH, operation_single(STEP_SET, 0, "a", "1"),
                          operation_large(STEP_ADD, BLITZDB_TYPE_SET)));
     run(operation_large(STEP_STORE, BLITZDB_TYPE_HASH));
+    run(operation_moves(OPERATION_REFERENCED));
     OK(blitzdb_sync(db));
     uint64_t before = mem_env_calls(env, fault.call);
     mem_env_fail(env, &fault);

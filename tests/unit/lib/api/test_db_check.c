@@ -207,6 +207,26 @@ Test(db_check, tails_and_copies_after_a_hole) {
     cr_assert(strstr(findings, "1 renamed or copied keys") != NULL, "%s", findings);
 }
 
+/* The list "a" lacks its newest element, so the move must not push the older one instead. */
+Test(db_check, a_list_move_after_a_hole) {
+    static const char large[2000];
+    blitzdb_check_result result = BLITZDB_CHECK_RESULT_INIT;
+    cr_assert_eq(blitzdb_list_push(db, "a", 1, BLITZDB_LIST_HEAD, "older", 5), BLITZDB_OK);
+    cr_assert_eq(blitzdb_sync(db), BLITZDB_OK);
+    cr_assert_eq(blitzdb_list_push(db, "a", 1, BLITZDB_LIST_HEAD, large, sizeof large), BLITZDB_OK);
+    cr_assert_eq(blitzdb_sync(db), BLITZDB_OK);
+    cr_assert_eq(
+        blitzdb_list_move(db, "a", 1, BLITZDB_LIST_HEAD, "b", 1, BLITZDB_LIST_HEAD, NULL, NULL, NULL),
+        BLITZDB_OK);
+    cr_assert_eq(verify(&result), BLITZDB_OK);
+    damage(LOG, 1000);
+
+    (void)salvage();
+
+    cr_assert(exists_text(db, "a") == BLITZDB_OK && exists_text(db, "b") == BLITZDB_NOT_FOUND);
+    cr_assert(strstr(findings, "1 renamed or copied keys or moved list elements") != NULL, "%s", findings);
+}
+
 /* Groups that moved are found again. */
 Test(db_check, bytes_taken_out_of_the_log) {
     static struct raw_file file;

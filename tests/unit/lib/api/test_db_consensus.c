@@ -165,6 +165,8 @@ static void go_on(struct member *from) {
     const bool has_room = rng_below(&rng, 2) == 0; /* for the sources of copies, which the snapshot freezes */
     from->db->core->checkpoint.copy_sources.room_bytes = has_room ? INT32_MAX : INT32_MIN;
     operate(3);
+    run(operation_moves(OPERATION_REFERENCED + (unsigned)rng_below(&rng, 100)));
+    run(operation_elements(STEP_CUT, BLITZDB_TYPE_LIST, 0, 1));
     blitzdb_status status = from == leader ? BLITZDB_OK : catch_up(from);
     held_up += status == BLITZDB_BUSY;
     OK(status == BLITZDB_BUSY && !has_room ? BLITZDB_OK : status);

@@ -213,6 +213,29 @@ Test(history, lists_events) {
     cr_assert_eq(events[3].kind, BLITZDB_HISTORY_FLUSH_ALL);
 }
 
+/* A list move that is logged by reference does not make the deletions of its change look like renames. */
+Test(history, counts_deletions_after_a_list_move) {
+    static const char element[1000];
+    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    blitzdb_section *section;
+    blitzdb *inside;
+    keep(HOUR_S, 0);
+    make_generations(1);
+    cr_assert_eq(blitzdb_list_push(db, "l", 1, BLITZDB_LIST_HEAD, element, sizeof element), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_begin_optimistic(db, &options, &section), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_add_keys(section, NULL, 0), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_handle(section, 0, &inside), BLITZDB_OK);
+    cr_assert_eq(blitzdb_list_move(inside, "l", 1, 0, "l", 1, 1, NULL, NULL, NULL), BLITZDB_OK);
+    for (char key[] = "k1"; key[1] <= '6'; key[1]++)
+        cr_assert_eq(del_text(inside, key), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT), BLITZDB_OK);
+    pass_ms(5000);
+
+    cr_assert_eq(list_on(disk), BLITZDB_OK);
+
+    cr_assert(event_count == 1 && events[0].kind == BLITZDB_HISTORY_KEYS && events[0].count == 6);
+}
+
 /* Files go as time passes on an idle database, but only when a later snapshot covers the whole period. */
 Test(history, prunes_by_age) {
     int64_t since_ms;

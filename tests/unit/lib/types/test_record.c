@@ -46,6 +46,7 @@ static const struct bzd_record examples[] = {
     {BZD_RECORD_FORGET, .number = 300},
     {BZD_RECORD_JOIN, .number = 300, .count = 7},
     {BZD_RECORD_ATTACH_TAIL, .key = {"name", 4}, .value = {"tail", 4}, .number = 300},
+    {BZD_RECORD_COPY_ELEMENT, 1, {"to", 2}, {"from", 4}, .number = 1023, .version = 300, .count = UINT32_MAX},
 };
 
 enum { EXAMPLES = sizeof examples / sizeof examples[0], ROOM = 512 };
@@ -216,6 +217,8 @@ Test(record, limits_the_numbers_of_collections) {
         is_valid(bytes, encode(&(struct bzd_record){BZD_RECORD_ADOPT, .version = UINT64_C(1) << 48}, bytes)));
     cr_assert_not(is_valid("\x0b\0\0\0\0\x80\x80\x80\x80\x10\0", 11));
     cr_assert_not(is_valid(bytes, encode(&(struct bzd_record){BZD_RECORD_COPY, .number = 1024}, bytes)));
+    cr_assert_not(
+        is_valid(bytes, encode(&(struct bzd_record){BZD_RECORD_COPY_ELEMENT, .number = 1024}, bytes)));
 }
 
 /* The latest expiry is 2^47; one more is refused, and so is what looks negative. */
