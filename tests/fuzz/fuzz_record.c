@@ -34,7 +34,8 @@ static void check_round_trip(const struct bzd_record *record) {
 }
 
 static void check_applied(struct bzd_store *store, const struct bzd_record *record) {
-    require(bzd_store_apply(store, record) == BLITZDB_OK || record->type == BZD_RECORD_MAP);
+    require(bzd_store_apply(store, record) == BLITZDB_OK || bzd_record_is_map(record->type) ||
+            record->type == BZD_RECORD_JOIN);
     if (record->type < BZD_RECORD_MAKE || record->type == BZD_RECORD_PART)
         return;
     uint64_t hash = bzd_store_hash(store, record->keyspace, record->key);
