@@ -30,6 +30,7 @@ struct source {
     struct bzs_leader *leader;
     struct bzs_migration migration;
     struct bzs_rdb_payload batch;
+    bool was_batch_full;  /**< The last batch was full, so the target may acknowledge it before its commit. */
     uint8_t capabilities; /**< The ::bzs_import_capabilities of the target. */
     struct bzs_key_set large_keys;
     /** The number of pieces sent in this round, not counting the first piece of each key. */
@@ -60,16 +61,23 @@ static bool send_batch(struct source *source) {
         return false;
     if (batch.size == 0)
         return true;
+    source->was_batch_full = batch.size >= BZS_BATCH_BYTES;
     source->batch = bzs_cluster_message_buffer();
     return bzs_gossip_send_batch(source->leader, target_address(source), batch);
 }
 
 /**
- * Sends the current batch and waits until the target has stored all batches. A later pause of the clients
- * then does not include their transfer.
+ * Sends the current batch and waits until the target has committed all batches. A later pause of the clients
+ * then includes neither their transfer nor their replication. The target waits for the commit only after a
+ * batch that is not full, so an empty batch follows a full one.
  */
 static bool finish_round(struct source *source) {
-    return send_batch(source) && bzs_gossip_await_responses(source->leader, target_address(source));
+    if (!send_batch(source))
+        return false;
+    if (!source->was_batch_full)
+        return bzs_gossip_await_responses(source->leader, target_address(source));
+    source->was_batch_full = false;
+    return send_request(source, BZS_REQUEST_STORE, NULL, 0);
 }
 
 static bool send_batch_if_full(struct source *source) {

@@ -159,6 +159,37 @@ Test(migration, commits_several_batches_in_one_round_trip_of_the_target) {
     tear_down();
 }
 
+static uint64_t most_uncommitted_at_pause;
+
+static void measure_at_pause(void) {
+    const uint64_t bytes = blitzdb_log_position(target.db) - target.raft_status.committed;
+    steps_left = 0;
+    if (source.cluster->fence == BZS_FENCE_PAUSE_SLOTS && bytes > most_uncommitted_at_pause)
+        most_uncommitted_at_pause = bytes;
+}
+
+/* The sizes of "b" vary, so that some rounds end on a full batch and others do not. */
+Test(migration, pauses_clients_only_after_the_target_has_committed_every_batch) {
+    static const blitzdb_options options = {sizeof(options), .flags = BLITZDB_OPEN_CONSENSUS};
+    target_options = &options;
+    has_clients = false;
+    for (size_t size = 3 * BZS_BATCH_BYTES; size <= 5 * BZS_BATCH_BYTES; size += BZS_BATCH_BYTES / 4) {
+        last_byte_of_b = size - 1;
+        set_up();
+        cr_assert_eq(blitzdb_del(source.db, "c", 1), BLITZDB_OK);
+        has_c = false;
+        cr_assert_eq(blitzdb_format_limit(target.db, BLITZDB_FORMAT_PARTIAL_WRITES), BLITZDB_OK);
+        target.raft_status.committed = blitzdb_log_position(target.db);
+        target.raft_status.window_bytes = 16 * BZS_BATCH_BYTES;
+
+        run_migration(measure_at_pause, 0);
+
+        cr_assert_eq(most_uncommitted_at_pause, 0, "%zu bytes", size);
+        cr_assert_eq(check_outcome(), &target);
+        tear_down();
+    }
+}
+
 static uint64_t interrupted_attempt;
 
 static void lose_pipelined_batch(void) {
