@@ -1,5 +1,6 @@
 """Tests which servers may join a group, and which directories a member accepts: group_links.py SERVER [tls]"""
 
+import contextlib
 import pathlib
 import shutil
 import socket
@@ -7,9 +8,9 @@ import subprocess
 import sys
 
 from certificates import Certificates
-from group_process import LINK_OFFSET, Group, until
+from group_process import LINK_OFFSET, Group, Member, until
 from server_process import TIMEOUT_S
-from wire import expect
+from wire import encode, expect
 
 SECRET = "what-only-members-know"
 
@@ -100,8 +101,29 @@ def directories(program):
         expect_exit(member.command(), 1, "an empty directory")
 
 
+class LimitedMember(Member):
+    prefix = ("prlimit", "--nofile=256")
+
+
+def descriptors(program):
+    """A leader that has as many clients as it allows still has descriptors for its links to eight other members."""
+    with Group(program, "--threads", 1, size=1, member=LimitedMember) as group, contextlib.ExitStack() as clients:
+        leader = group.leader()
+        admin = leader.client()
+        for _ in range(int(admin.ask("CONFIG", "GET", "maxclients")[1]) - 8):  # The test itself needs a few places.
+            client = clients.enter_context(socket.create_connection((leader.host, leader.port), TIMEOUT_S))
+            client.sendall(encode("PING"))
+            expect(client.recv(100) == b"+PONG\r\n", "the client is served")
+        for count in range(2, 10):
+            group.newcomer("--group-join", leader.address)
+            until(lambda count=count: admin.info("replication")["group_members"] == str(count), "it has joined")
+        group.settle()
+        expect("Too many open files" not in leader.said(), "the leader has enough descriptors")
+
+
 if __name__ == "__main__":
     secret(sys.argv[1])
     directories(sys.argv[1])
+    descriptors(sys.argv[1])
     if "tls" in sys.argv[2:]:
         tls(sys.argv[1])
