@@ -11,6 +11,7 @@
 #include "process/pidfile.h"
 #include "process/supervisor.h"
 #include "raft/group/group.h"
+#include "transport/activation.h"
 
 /** The optional features, each with + if this build has it and with - if it does not. */
 static const char FEATURES[] = "features:" BZS_FEATURES;
@@ -39,6 +40,8 @@ static int run_server(struct bzs_config *config, struct bzs_messages *messages, 
     struct bzs_instance instance;
     if (config->tls.port != 0 || bzs_group_is_guarded(&config->group))
         bzs_password_protect(); /* A private key needs the same protection as a password. */
+    if (!bzs_listener_prepare_inherited(config, messages))
+        return EXIT_CONFIG;
     enum bzs_instance_result result = bzs_instance_open(&instance, config, messages);
     if (result != BZS_INSTANCE_OK)
         return result == BZS_INSTANCE_BIND_FAILED ? EXIT_BIND : EXIT_CONFIG;
@@ -135,6 +138,7 @@ int main(int argc, char *argv[]) {
     bzs_heap_keep_nothing_large();
     enum bzs_config_result result =
         bzs_config_init(&config) ? bzs_config_read(&config, argc, argv, &error) : BZS_CONFIG_FAILED;
+    config.inherited_count = bzs_activation_count();
     config.tls.owns_process = true;
     config.tls.secures_group = config.group.speaks_tls;
     if (result == BZS_CONFIG_CHECKED && !bzs_user_file_check(&config, &error))

@@ -123,10 +123,23 @@ void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream,
         atomic_fetch_sub(&server->client_count, 1);
 }
 
+/**
+ * Returns true if new connections must stay in the backlog for the next process, because this one would soon
+ * close them. Sentinel clients are served to the end, because they must learn of the leadership transfer.
+ */
+static bool leaves_in_backlog(const struct bzs_server *server, const struct bzs_socket *socket) {
+    const bool prepares_stop = server->raft_status != NULL && server->raft_status->prepares_stop;
+    return socket->is_inherited && (server->stopping || (prepares_stop && !socket->is_sentinel));
+}
+
 void bzs_admission_accept(struct bzs_loop *loop, const struct bzs_socket *socket) {
     enum bzs_accept_result result = BZS_ACCEPT_DONE;
     for (int i = 0; i < ACCEPTS_MAX && result == BZS_ACCEPT_DONE; i++) {
         struct bzs_stream stream;
+        if (leaves_in_backlog(loop->worker.server, socket)) {
+            epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, socket->fd, NULL);
+            return;
+        }
         result = bzs_listener_accept(socket, loop->worker.server->config, &stream);
         if (result == BZS_ACCEPT_DONE && socket->speaks_tls &&
             !bzs_stream_accept_tls(&stream, &loop->worker.server->tls))

@@ -8,6 +8,7 @@
 #include "commands/families.h"
 #include "process/config_oddities.h"
 #include "session/shared/replication.h"
+#include "session/shared/sentinel.h"
 
 /*
  * The first connections wait this long for the database, so that they see no -LOADING after a short load. The
@@ -50,6 +51,8 @@ bool bzs_instance_start(struct bzs_instance *instance) {
         if (loader->status == BLITZDB_OK && bzs_server_attach(instance->server) != BLITZDB_OK)
             return false;
     }
+    if (instance->server->config->inherited_count > 0)
+        bzs_sentinel_note_backlog(instance->server);
     return (started && bzs_network_start(&instance->network)) || bzs_server_fail_for_thread(instance->server);
 }
 

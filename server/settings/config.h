@@ -240,6 +240,8 @@ struct bzs_config {
     struct blitzdb
         *host_db; /**< the database of the host program if the server is embedded; see config_embedded.h */
     bool is_read_only; /**< the clients of an embedded server may not write */
+    /** The number of sockets that the process has inherited (transport/activation.h). Only main() sets it. */
+    int inherited_count;
     bool appendonly_was_set, save_was_set;
     bool save_adds_up; /**< the source being read has named save points already */
     char *file;        /**< path of the configuration file, NULL: none */

@@ -11,6 +11,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "transport/activation.h"
+
 static bool set_option(int fd, int level, int option, int value) {
     return setsockopt(fd, level, option, &value, sizeof(value)) == 0;
 }
@@ -42,6 +44,24 @@ static int port_of(int fd) {
                                                : ((const struct sockaddr_in *)any)->sin_port);
 }
 
+static bool has_descriptor(const struct bzs_listener *listener, int fd) {
+    for (size_t i = 0; i < listener->count; i++)
+        if (listener->sockets[i].fd == fd)
+            return true;
+    return false;
+}
+
+/** Returns the inherited socket that is bound to an address and is not in use yet, or -1. */
+static int find_inherited(const struct bzs_listener *listener, const struct sockaddr *address,
+                          const struct bzs_config *config) {
+    for (int i = 0; i < config->inherited_count && i < BZS_LISTENER_SOCKETS_MAX; i++) {
+        const int fd = BZS_ACTIVATION_FIRST_FD + i;
+        if (!has_descriptor(listener, fd) && bzs_activation_is_bound_to(fd, address))
+            return fd;
+    }
+    return -1;
+}
+
 /** What helps where an address cannot be had. */
 static const char *advice_for(int reason) {
     if (reason == EADDRINUSE)
@@ -69,9 +89,15 @@ static bool open_address(struct bzs_listener *listener, const char *word, struct
     }
     int fd = -1;
     for (const struct addrinfo *address = found; fd < 0 && address != NULL; address = address->ai_next)
+        fd = find_inherited(listener, address->ai_addr, config);
+    kind.is_inherited = fd >= 0;
+    for (const struct addrinfo *address = found; fd < 0 && address != NULL && !listener->only_adopts;
+         address = address->ai_next)
         fd = listen_at(address, (int)config->tcp_backlog);
     int listen_errno = errno;
     freeaddrinfo(found);
+    if (fd < 0 && listener->only_adopts)
+        return true;
     if (fd < 0) {
         const char *advice = advice_for(listen_errno);
         bzs_say(messages, BZS_WARNING, "cannot listen on %s port %s: %s%s%s", host, port,
@@ -143,6 +169,18 @@ static bool bind_unix(int fd, const struct sockaddr_un *address, const struct bz
     return bound && chmod(address->sun_path, mode) == 0 && listen(fd, (int)config->tcp_backlog) == 0;
 }
 
+/** Leaves `unix_inode` at 0, which no file has, so the socket is never removed. */
+static bool adopt_unix(struct bzs_listener *listener, const struct sockaddr_un *address,
+                       const struct bzs_config *config) {
+    const int fd = find_inherited(listener, (const struct sockaddr *)address, config);
+    if (fd < 0)
+        return false;
+    listener->unix_path = config->unixsocket;
+    listener->sockets[listener->count++] =
+        (struct bzs_socket){.fd = fd, .is_local = true, .is_inherited = true};
+    return true;
+}
+
 static bool open_unix(struct bzs_listener *listener, const struct bzs_config *config,
                       const struct bzs_messages *messages) {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
@@ -151,6 +189,8 @@ static bool open_unix(struct bzs_listener *listener, const struct bzs_config *co
         return false;
     }
     memcpy(address.sun_path, config->unixsocket, strlen(config->unixsocket) + 1);
+    if (adopt_unix(listener, &address, config) || listener->only_adopts)
+        return true;
     int fd = make_unix_socket();
     if (fd < 0) {
         bzs_say(messages, BZS_WARNING, "cannot make a socket: %s", strerror(errno));
@@ -190,12 +230,29 @@ static bool finish_opening(struct bzs_listener *listener, bool opened, const str
     return opened;
 }
 
+static bool open_for_clients(struct bzs_listener *listener, const struct bzs_config *config,
+                             const struct bzs_messages *messages) {
+    return open_addresses(listener, config->bind, true, config, messages) &&
+           (config->unixsocket == NULL || open_unix(listener, config, messages));
+}
+
+/* This runs before anything is bound, because a socket with a wrong address can occupy the right port. */
+bool bzs_listener_prepare_inherited(const struct bzs_config *config, const struct bzs_messages *messages) {
+    struct bzs_listener wanted = {.port = (int)config->port, .only_adopts = true};
+    /* If a host name cannot be resolved yet, bzs_listener_open() fails too, and the start can be retried. */
+    const bool is_known = config->inherited_count > 0 && open_for_clients(&wanted, config, messages);
+    for (int i = 0; i < config->inherited_count; i++) {
+        const int fd = BZS_ACTIVATION_FIRST_FD + i;
+        if (!bzs_activation_prepare(fd, !is_known || has_descriptor(&wanted, fd), config, messages))
+            return false;
+    }
+    return true;
+}
+
 bool bzs_listener_open(struct bzs_listener *listener, const struct bzs_config *config,
                        const struct bzs_messages *messages) {
     *listener = (struct bzs_listener){.port = (int)config->port, .option = "--port"};
-    bool opened = open_addresses(listener, config->bind, true, config, messages) &&
-                  (config->unixsocket == NULL || open_unix(listener, config, messages));
-    return finish_opening(listener, opened, messages);
+    return finish_opening(listener, open_for_clients(listener, config, messages), messages);
 }
 
 bool bzs_listener_open_for_members(struct bzs_listener *listener, const struct bzs_config *config,
@@ -219,7 +276,8 @@ void bzs_listener_close(struct bzs_listener *listener) {
         unlink(listener->unix_path);
     for (size_t i = 0; i < listener->count; i++) {
         /* This frees the port even if a child of a host program has a copy of the socket. */
-        shutdown(listener->sockets[i].fd, SHUT_RDWR);
+        if (!listener->sockets[i].is_inherited)
+            shutdown(listener->sockets[i].fd, SHUT_RDWR);
         close(listener->sockets[i].fd);
     }
     *listener = (struct bzs_listener){0};

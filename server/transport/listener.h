@@ -25,7 +25,8 @@ struct bzs_socket {
     int fd;
     bool is_local; /**< a socket in the file system */
     bool speaks_tls;
-    bool is_sentinel; /**< It listens on `sentinel-port`. */
+    bool is_sentinel;  /**< It listens on `sentinel-port`. */
+    bool is_inherited; /**< It belongs to the service manager (activation.h), and outlives this process. */
 };
 
 /** All of them. */
@@ -34,9 +35,10 @@ struct bzs_listener {
     size_t count;
     int port;              /**< the plain TCP port in use, or 0 if there is none */
     const char *option;    /**< The command-line option that sets the port, for error messages. */
-    const char *unix_path; /**< borrowed from the configuration; removed when closed */
+    const char *unix_path; /**< borrowed from the configuration; removed when closed, unless inherited */
     dev_t unix_device;     /**< with the inode: which file `unix_path` was when it was made */
     ino_t unix_inode;
+    bool only_adopts; /**< Nothing is bound, because the listener only serves to check inherited sockets. */
 };
 
 /** Returns true if the pointer is one of the listener's sockets. */
@@ -50,6 +52,12 @@ enum bzs_accept_result {
     BZS_ACCEPT_NONE,      /**< nobody is waiting any more */
     BZS_ACCEPT_EXHAUSTED, /**< descriptors or memory ran out: try again later, not at once */
 };
+
+/**
+ * Prepares the inherited sockets for bzs_listener_open(). It logs the reason and returns false if one of them
+ * does not fit the settings.
+ */
+bool bzs_listener_prepare_inherited(const struct bzs_config *config, const struct bzs_messages *messages);
 
 /** Binds and listens; on failure nothing is left open and the log says what went wrong. */
 bool bzs_listener_open(struct bzs_listener *listener, const struct bzs_config *config,

@@ -290,6 +290,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(integration 600 access_cases ${run} security/access_cases.py ${server})
     blitzdb_add_script(integration 600 access_round_trip ${run} security/access_round_trip.py ${server})
     blitzdb_add_script(integration 300 startup_cases ${run} configuration/startup_cases.py ${server})
+    blitzdb_add_script(
+        integration 300 socket_activation ${run} configuration/socket_activation.py ${server}
+        --group $<BOOL:${BLITZDB_HAS_GROUP}> --tls $<BOOL:${BLITZDB_HAS_TLS}>)
     if(BLITZDB_HAS_LUA AND TARGET blitzdb-cli)
         blitzdb_add_script(
             integration 600 functions ${run} scripting/functions.py $<TARGET_FILE:blitzdb-server>

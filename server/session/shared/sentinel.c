@@ -72,6 +72,12 @@ void bzs_sentinel_note_lost_link(struct bzs_server *server, const char *address)
     pthread_mutex_unlock(&server->sentinel.mutex);
 }
 
+void bzs_sentinel_note_backlog(struct bzs_server *server) {
+    pthread_mutex_lock(&server->sentinel.mutex);
+    server->sentinel.master.deposed_ms = bzs_clock_ms(CLOCK_MONOTONIC); /* It may have been the leader. */
+    pthread_mutex_unlock(&server->sentinel.mutex);
+}
+
 void bzs_sentinel_master(struct bzs_server *server, struct bzs_sentinel_master *master_out) {
     pthread_mutex_lock(&server->sentinel.mutex);
     *master_out = server->sentinel.master;

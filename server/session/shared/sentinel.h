@@ -28,6 +28,12 @@ void bzs_sentinel_follow_status(struct bzs_server *server);
 /** Notes that the member with this address has closed a link, which is the first sign of a crash. */
 void bzs_sentinel_note_lost_link(struct bzs_server *server, const char *address);
 
+/**
+ * Notes that the backlog of an inherited socket may hold clients that Sentinel sent here before the restart.
+ * It must be called just before the first connection is accepted.
+ */
+void bzs_sentinel_note_backlog(struct bzs_server *server);
+
 /** Copies what this member knows about the leader. */
 void bzs_sentinel_master(struct bzs_server *server, struct bzs_sentinel_master *master_out);
 
