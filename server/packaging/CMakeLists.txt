@@ -5,6 +5,7 @@ set(BLITZDB_UNIT_DIR "lib/systemd/system" CACHE STRING "Where units are installe
 foreach(name IN ITEMS blitzdb-server.service blitzdb@.service)
     blitzdb_install_configured(systemd/${name}.in ${name} ${BLITZDB_UNIT_DIR} BLITZDB_CONFIG_DIR)
 endforeach()
+install(FILES systemd/blitzdb-server.socket DESTINATION ${BLITZDB_UNIT_DIR})
 blitzdb_install_configured(systemd/blitzdb.tmpfiles.in blitzdb.conf lib/tmpfiles.d BLITZDB_CONFIG_DIR)
 install(FILES man/blitzdb-server.1 man/blitzdb-benchmark.1 man/blitzdb-check.1 man/blitzdb-cli-transfer.1
               man/blitzdb-cli-history.1 man/blitzdb-crashtest.1

@@ -95,7 +95,8 @@ check_installed() {
 }
 
 check_unit() {
-    systemd-analyze verify --man=no "$unit"
+    systemd-analyze verify --man=no "$unit" "${unit%.service}.socket"
+    [ -z "$(find /etc/systemd -name blitzdb-server.socket)" ] || fail "the optional socket unit is enabled"
     systemd-analyze security --offline=true --threshold=20 "$unit" >log || { cat log && exit 1; }
     tail -n 1 log
 }

@@ -8,6 +8,7 @@ import argparse
 import glob
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -109,6 +110,9 @@ def check_units(server):
             expect(done.returncode == 0 and not about, "%s: %s" % (name, done.stdout))
             done = run("systemd-analyze", "security", "--offline=true", "--threshold=20", path)
             expect(done.returncode == 0, "%s is exposed: %s" % (name, done.stdout[-400:]))
+        path = shutil.copy(os.path.join(ROOT, "server", "packaging", "systemd", "blitzdb-server.socket"), folder)
+        done = run("systemd-analyze", "verify", "--man=no", path)
+        expect(done.returncode == 0 and "blitzdb" not in done.stdout, "the socket unit: " + done.stdout)
 
 
 def main():

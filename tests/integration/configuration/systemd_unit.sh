@@ -9,6 +9,7 @@
 # capabilities, with a filter for system calls, in folders of the right modes; it keeps data over stop and start, and over
 # a kill, after which it is started again; a reload keeps the process; what cannot listen is tried until it can, and
 # leaves the socket of another instance alone; three instances make a group; and a bad configuration is not tried twice.
+# The socket unit holds the port over a restart and a kill, but not over a stop.
 # server/packaging/boot_debian.sh boots the same unit as the Debian packages install it.
 set -u
 
@@ -32,7 +33,8 @@ if [ "${1:-}" = --inside ]; then
     printf 'port %s\nbind 127.0.0.1\ndir /var/lib/blitzdb/second\nunixsocket /run/blitzdb/second/socket\n' "$port" \
         >/etc/blitzdb/second.conf
     cp "$units/blitzdb-server.service" "$units/blitzdb@.service" "$room/units"
-    for name in default basic sysinit shutdown network multi-user; do
+    sed "s/:6379/:$port/" "$units/blitzdb-server.socket" >"$room/units/blitzdb-server.socket"
+    for name in default basic sysinit shutdown network sockets multi-user; do
         printf '[Unit]\nDescription=%s\nDefaultDependencies=no\n' $name >"$room/units/$name.target"
     done
     : >/etc/machine-id
@@ -93,6 +95,8 @@ is_systemd() {
 mode_is() { [ "$(inside stat -c '%a %U' "$2")" = "$1" ]; }
 has_status() { inside grep -q "^$1:[[:space:]]*$2" "/proc/$(property MainPID)/status"; }
 was_started_more_than() { [ "$(inside systemctl show --value -p NRestarts "$2")" -gt "$1" ]; }
+socket_invocation() { inside systemctl show --value -p InvocationID blitzdb-server.socket; }
+reconnect_until_refused() { until ask PING 2>&1 | grep -q refused; do :; done; }
 is_another() { pid=$(property MainPID); [ "$pid" != 0 ] && [ "$pid" != "$1" ] && is SubState running; }
 
 until_true "a systemd of our own runs" is_systemd
@@ -129,6 +133,22 @@ check "the first one cannot come back" inside sh -c '! systemctl start blitzdb-s
 check "and leaves the socket of the second one" inside redis-cli -s /run/blitzdb/second/socket PING
 check "until that one stops" inside systemctl stop blitzdb@second
 until_true "then it has its port" is SubState running
+check "the socket unit is added" inside sh -c "mkdir $room/units/blitzdb-server.service.wants &&
+    ln -s ../blitzdb-server.socket $room/units/blitzdb-server.service.wants && systemctl daemon-reload"
+check "and the restarted server" inside sh -c 'echo "bind 127.0.0.1 -::1" >>/etc/blitzdb/blitzdb.conf; systemctl restart blitzdb-server'
+check "has inherited its port" inside grep -qz LISTEN_FDS "/proc/$(property MainPID)/environ"
+before=$(socket_invocation)
+check "it restarts" inside systemctl restart blitzdb-server
+check "it is killed" inside kill -9 "$(property MainPID)"
+until_true "and before it is back" is SubState auto-restart
+check "a client is not refused" answers GET key
+check "because the socket stayed open" [ "$(socket_invocation)" = "$before" ]
+reconnect_until_refused &
+check "a stop of the service" inside systemctl stop blitzdb-server
+until_true "closes the socket" inside sh -c '! systemctl is-active blitzdb-server.socket'
+wait $!
+check "and waiting clients do not start it again" is ActiveState inactive
+check "and a start opens it" inside sh -c 'systemctl start blitzdb-server && systemctl is-active blitzdb-server.socket'
 for number in 7412 7413 7414; do
     printf 'port %s\ndir /var/lib/blitzdb/%s\ngroup-address localhost:%s\ngroup localhost:7412,localhost:7413,localhost:7414\n' \
         $number $number $number | inside tee /etc/blitzdb/$number.conf >/dev/null
@@ -141,7 +161,11 @@ for number in 7412 7413 7414; do
     check "a member restarts" inside systemctl restart blitzdb@$number
     until_true "and the group has its data" answers -c GET key
 done
+port=7411
+reconnect_until_refused &
 check "a bad setting" inside sh -c 'echo "port nonsense" >>/etc/blitzdb/blitzdb.conf; ! systemctl restart blitzdb-server'
 check "is told by the exit status" is ExecMainStatus 1
 check "and not tried again" is ActiveState failed
+until_true "and no client waits for it" inside sh -c '! systemctl is-active blitzdb-server.socket'
+wait $!
 echo "the unit works under $(/lib/systemd/systemd --version | head -n 1)"
