@@ -1,11 +1,12 @@
 #!/usr/bin/python3
 """Programs of others, with their default options, work through a hand-over, a rolling restart and kill -9 of the leader.
 
-    failover.py --server build/release/bin/blitzdb-server [--way follower|sentinel|sentinel-only]... [NAME...]
+    failover.py --server build/release/bin/blitzdb-server [--way WAY]... [NAME...]
 
 All programs run at once against one group of three, each in its own database. There is one round for each way:
 
     follower       The programs know the address of one member only, and the group has `group-forward yes`.
+    activated      As `follower`, but the test holds the client ports during a restart, as systemd's socket unit does.
     sentinel       The programs know the three Sentinel ports of such a group.
     sentinel-only  Nothing is forwarded. This cannot work for Django's cache, which reads from replicas.
 
@@ -41,10 +42,11 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 from run import HERE, INTERPRETERS, MODULES, install, read_header  # noqa: E402
+from activation import ActivatedMember  # noqa: E402
 from group_process import Group, SentinelMember, until  # noqa: E402
 from wire import Failure  # noqa: E402
 
-WAYS = {"follower": "yes", "sentinel": "yes", "sentinel-only": "no"}  # the value of group-forward
+WAYS = {"follower": "yes", "activated": "yes", "sentinel": "yes", "sentinel-only": "no"}  # the value of group-forward
 ELECTION_MS = 500  # the server's default
 GOAL_S = 3
 START_S = 120
@@ -213,11 +215,12 @@ def started(interpreters, place):
 
 
 def run_round(server, way, interpreters):
-    with Group(server, "--threads", 2, "--group-forward", WAYS[way], election_ms=ELECTION_MS, member=SentinelMember) as group:
+    kind = ActivatedMember if way == "activated" else SentinelMember
+    with Group(server, "--threads", 2, "--group-forward", WAYS[way], election_ms=ELECTION_MS, member=kind) as group:
         home = group.members[0]
         hand_over(group, group.members[1])
         sentinels = ",".join(str(member.sentinel_port) for member in group.members)
-        with started(interpreters, {"PORT": str(home.port)} if way == "follower" else {"SENTINELS": sentinels}) as programs:
+        with started(interpreters, {"SENTINELS": sentinels} if "sentinel" in way else {"PORT": str(home.port)}) as programs:
             history = [(0, "start")]
             await_work(programs, "start", START_S)
             for fault, act in faults(group, home):
