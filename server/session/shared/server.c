@@ -33,9 +33,11 @@ enum { OWN_DESCRIPTORS = 32 };
 enum {
     /* A member has links for Raft messages, pings and bus messages to and from each other member. */
     GROUP_LINKS_MAX = 2 * 3 * (BZS_MEMBERS_MAX - 1),
-    /* It also has links for bus messages to and from each member of the other shards. */
+    /*
+     * It also has links for bus messages to and from each member of the other shards. Few clusters are that
+     * large, so the server raises its limit for these links, but takes nothing from the clients.
+     */
     CLUSTER_LINKS_MAX = 2 * (BZS_SHARDS_MAX - 1) * BZS_MEMBERS_MAX,
-    CLUSTER_LINKS_SHARE = 8, /* Few clusters are that large, so those links get at most 1/8 of the limit. */
 };
 
 static void make_run_id(char run_id[41]) {
@@ -46,32 +48,27 @@ static void make_run_id(char run_id[41]) {
         snprintf(run_id + 2 * i, 3, "%02x", bytes[i]);
 }
 
-static unsigned reserved_for_links(rlim_t limit) {
-    const rlim_t share = limit / CLUSTER_LINKS_SHARE;
-    return GROUP_LINKS_MAX + (share < CLUSTER_LINKS_MAX ? (unsigned)share : CLUSTER_LINKS_MAX);
-}
-
-/** Returns the number of descriptors that clients must leave to the server under a limit on open files. */
-static unsigned reserved_descriptors(const struct bzs_config *config, unsigned worker_count, rlim_t limit) {
-    unsigned own = OWN_DESCRIPTORS + (config->group.address != NULL ? reserved_for_links(limit) : 0);
+/** Returns the number of descriptors that clients must leave to the server. */
+static unsigned reserved_descriptors(const struct bzs_config *config, unsigned worker_count) {
+    unsigned own = OWN_DESCRIPTORS + (config->group.address != NULL ? GROUP_LINKS_MAX : 0);
     unsigned http = BZS_HTTP_DESCRIPTORS + (config->http_console ? BZS_CONSOLE_DESCRIPTORS : 0);
     unsigned tunnel_links = config->group.address != NULL && config->group.forwards ? BZS_MEMBERS_MAX : 0;
     return own + (3 + tunnel_links) * worker_count + (config->http_port != 0 ? http : 0);
 }
 
 unsigned bzs_server_allow_clients(const struct bzs_server *server, unsigned wanted, unsigned worker_count) {
-    rlim_t own = reserved_descriptors(server->config, worker_count, RLIM_INFINITY);
+    rlim_t own = reserved_descriptors(server->config, worker_count);
+    const rlim_t ample = wanted + own + (server->config->group.address != NULL ? CLUSTER_LINKS_MAX : 0);
     struct rlimit limit;
     if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
         return wanted;
     if (server->is_embedded) {
         limit.rlim_cur /= 2;
-    } else if (limit.rlim_cur < wanted + own) {
-        limit.rlim_cur = limit.rlim_max < wanted + own ? limit.rlim_max : wanted + own;
+    } else if (limit.rlim_cur < ample) {
+        limit.rlim_cur = limit.rlim_max < ample ? limit.rlim_max : ample;
         setrlimit(RLIMIT_NOFILE, &limit);
         getrlimit(RLIMIT_NOFILE, &limit);
     }
-    own = reserved_descriptors(server->config, worker_count, limit.rlim_cur);
     if (limit.rlim_cur >= wanted + own)
         return wanted;
     return limit.rlim_cur > own ? (unsigned)(limit.rlim_cur - own) : 1;
@@ -83,14 +80,12 @@ void bzs_server_limit_clients(struct bzs_server *server, unsigned worker_count) 
     server->clients_max = allowed;
     if (allowed == wanted)
         return;
-    struct rlimit limit = {0};
-    (void)getrlimit(RLIMIT_NOFILE, &limit);
     if (server->is_embedded)
         bzs_say(server->messages, BZS_NOTICE, "maxclients lowered to %u to fit half the limit on open files",
                 allowed);
     else
         bzs_say(server->messages, BZS_WARNING, "maxclients lowered to %u: the limit of open files is %u",
-                allowed, (unsigned)limit.rlim_cur);
+                allowed, allowed + reserved_descriptors(server->config, worker_count));
     server->config->clients_max = allowed;
 }
 
