@@ -183,16 +183,22 @@ blitzdb_status blitzdb_collection_walk(blitzdb *db, const void *key, size_t key_
 
 /** A random sequence of ranks below `length`. */
 struct draw {
-    const struct bzd_hash_key *key;
     uint64_t seed;
     uint64_t length;
     bool repeats;
     uint32_t *live_ranks; /**< If this is not NULL, the sequence consists of indexes into this array. */
 };
 
+/**
+ * Returns a random number for each `round` below 8 and each `number`. It is an output of SplitMix64 (G.
+ * Steele et al., "Fast splittable pseudorandom number generators", 2014), which is enough because every call
+ * gets an unpredictable seed.
+ */
 static uint64_t dice(const struct draw *draw, unsigned round, uint64_t number) {
-    const uint64_t words[2] = {draw->seed + round, number};
-    return bzd_hash(draw->key, 0, bzd_slice_of(words, sizeof words));
+    uint64_t bits = draw->seed + (number * 8 + round) * UINT64_C(0x9E3779B97F4A7C15);
+    bits = (bits ^ bits >> 30) * UINT64_C(0xBF58476D1CE4E5B9);
+    bits = (bits ^ bits >> 27) * UINT64_C(0x94D049BB133111EB);
+    return bits ^ bits >> 31;
 }
 
 /**
@@ -256,8 +262,7 @@ blitzdb_status blitzdb_collection_sample(blitzdb *db, const void *key, size_t ke
     if (count_out != NULL)
         *count_out = is_all ? all.count : wanted;
     bzd_reading_expect(&reading, wanted);
-    struct draw draw = {&db->core->store.hash_key, bzd_random(db->core), all.count + all.expired, count <= 1,
-                        NULL};
+    struct draw draw = {bzd_random(db->core), all.count + all.expired, count <= 1, NULL};
     if (!is_all && all.expired > all.count)
         list_live_ranks(&draw, &reading, all.count, &db->core->env);
     if (is_all)
