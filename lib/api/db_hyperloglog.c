@@ -1,4 +1,5 @@
-/** The calls of hyperloglog.h. A write changes a copy of the string, and then stages the bytes that differ.
+/**
+ * The calls of hyperloglog.h. Most writes change a copy of the string, and then stage the bytes that differ.
  */
 #include <blitzdb/section.h>
 
@@ -22,7 +23,8 @@ struct hll_write {
     blitzdb *inside;
     struct bzd_txn_key *txn_key;
     bool has_changed;
-    size_t gap; /**< for bzd_differences_find() */
+    bool is_staged; /**< The change is in the transaction already, and `hll` is not valid any more. */
+    size_t gap;     /**< for bzd_differences_find() */
     struct bzd_hll hll;
 };
 
@@ -67,10 +69,11 @@ static blitzdb_status run_write(const struct bzd_call *call, blitzdb *inside) {
     write->inside = inside;
     write->txn_key = bzd_call_txn_key(inside, &call->target);
     write->has_changed = !write->txn_key->present;
+    write->is_staged = false;
     write->gap = BZD_DIFFERENCES_GAP;
     bzd_hll_init(&write->hll, arguments->sparse_size_max);
     blitzdb_status status = arguments->change(write);
-    if (status == BLITZDB_OK && write->has_changed)
+    if (status == BLITZDB_OK && write->has_changed && !write->is_staged)
         status = stage(write);
     if (results != NULL && results->changed != NULL)
         *results->changed = write->has_changed;
@@ -102,10 +105,22 @@ static bool is_error(blitzdb_status status) {
     return status != BLITZDB_OK && status != BLITZDB_NOT_FOUND;
 }
 
+/** Adds one element to a dense HyperLogLog, without copying and comparing all registers. */
+static blitzdb_status add_one_to_dense(struct hll_write *write, struct bzd_slice element) {
+    uint8_t room[4];
+    struct bzd_patch patches[2];
+    const size_t count = bzd_hll_patches_of_add(write->hll.bytes, element, room, patches);
+    const struct bzd_buffer list = {.data = (uint8_t *)patches, .size = count * sizeof *patches};
+    write->has_changed = write->is_staged = count > 0;
+    return bzd_differences_stage(&list, write->inside, write->txn_key);
+}
+
 static blitzdb_status add_elements(struct hll_write *write) {
     blitzdb_status status = load_target(write);
     if (is_error(status))
         return status;
+    if (write->call->element_count == 1 && !bzd_hll_is_sparse(write->hll.bytes))
+        return add_one_to_dense(write, bzd_element_name(write->call->elements));
     for (size_t i = 0; i < write->call->element_count; i++) {
         const blitzdb_element *element = &write->call->elements[i];
         write->has_changed |= bzd_hll_add(&write->hll, bzd_slice_of(element->data, element->size));

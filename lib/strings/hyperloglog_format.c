@@ -141,14 +141,23 @@ static size_t group_of(size_t index) {
     return BZD_HLL_HEAD_SIZE + index / 4 * 3;
 }
 
-static bool raise_dense(struct bzd_hll *hll, unsigned index, unsigned value) {
-    uint64_t group = little_endian(hll->bytes + group_of(index), 3);
+/** Computes the three bytes that raise a dense register to `value`. Returns false if it is not less. */
+static bool raise_in_group(const uint8_t *bytes, unsigned index, unsigned value, uint8_t group_out[3]) {
+    uint64_t group = little_endian(bytes + group_of(index), 3);
     unsigned shift = index % 4 * 6;
     uint64_t before = group >> shift & 63;
     if (before >= value)
         return false;
+    put_little_endian(group_out, 3, group + ((value - before) << shift));
+    return true;
+}
+
+static bool raise_dense(struct bzd_hll *hll, unsigned index, unsigned value) {
+    uint8_t group[3];
+    if (!raise_in_group(hll->bytes, index, value, group))
+        return false;
     detach(hll);
-    put_little_endian(hll->own + group_of(index), 3, group + ((value - before) << shift));
+    memcpy(hll->own + group_of(index), group, sizeof group);
     return true;
 }
 
@@ -233,15 +242,38 @@ static bool raise_register(struct bzd_hll *hll, struct bzd_hll_position *from, u
     return raise_dense(hll, index, value);
 }
 
-bool bzd_hll_add(struct bzd_hll *hll, struct bzd_slice element) {
+/** The register of an element, and the value to which the element raises it. */
+struct hll_register {
+    unsigned index, value;
+};
+
+static struct hll_register register_of(struct bzd_slice element) {
     uint64_t hash = hash_of((const uint8_t *)element.data, element.size);
     unsigned zeros = (unsigned)__builtin_ctzll(hash >> BZD_HLL_INDEX_BITS | (uint64_t)1 << BZD_HLL_REST_BITS);
+    return (struct hll_register){(unsigned)(hash % BLITZDB_HYPERLOGLOG_REGISTERS), zeros + 1};
+}
+
+bool bzd_hll_add(struct bzd_hll *hll, struct bzd_slice element) {
+    const struct hll_register wanted = register_of(element);
     struct bzd_hll_position from = {BZD_HLL_HEAD_SIZE, 0};
-    bool has_changed =
-        raise_register(hll, &from, (unsigned)(hash % BLITZDB_HYPERLOGLOG_REGISTERS), zeros + 1);
+    bool has_changed = raise_register(hll, &from, wanted.index, wanted.value);
     if (has_changed)
         invalidate_cache(hll);
     return has_changed;
+}
+
+size_t bzd_hll_patches_of_add(const uint8_t *bytes, struct bzd_slice element, uint8_t room[4],
+                              struct bzd_patch patches_out[2]) {
+    enum { STALE_AT = HLL_ESTIMATE_AT + 7, STALE_BIT = 0x80 };
+    const struct hll_register wanted = register_of(element);
+    size_t count = 0;
+    if (!raise_in_group(bytes, wanted.index, wanted.value, room))
+        return 0;
+    room[3] = bytes[STALE_AT] | STALE_BIT;
+    if (room[3] != bytes[STALE_AT])
+        patches_out[count++] = (struct bzd_patch){STALE_AT, {room + 3, 1}};
+    patches_out[count++] = (struct bzd_patch){group_of(wanted.index), {room, 3}};
+    return count;
 }
 
 void bzd_hll_merge(struct bzd_hll *hll, struct bzd_hll_union *all) {

@@ -22,6 +22,7 @@
 
 #include "base/bytes.h"
 #include "strings/hyperloglog_registers.h"
+#include "types/string_blob.h"
 
 enum { BZD_HLL_HEAD_SIZE = 16 };
 
@@ -51,6 +52,12 @@ int64_t bzd_hll_cached(const uint8_t *bytes);
 int64_t bzd_hll_estimate(const uint8_t *bytes);
 void bzd_hll_show_runs(const uint8_t *bytes, blitzdb_hyperloglog_run_fn see, void *user);
 void bzd_hll_union_add(struct bzd_hll_union *all, const uint8_t *bytes);
+/**
+ * Computes the patches that add an element to a dense HyperLogLog, and returns their number. They are in
+ * ascending order, and their bytes are in `room`.
+ */
+size_t bzd_hll_patches_of_add(const uint8_t *bytes, struct bzd_slice element, uint8_t room[4],
+                              struct bzd_patch patches_out[2]);
 
 /** Makes an empty HyperLogLog. */
 void bzd_hll_init(struct bzd_hll *hll, size_t sparse_size_max);

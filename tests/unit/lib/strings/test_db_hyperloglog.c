@@ -65,6 +65,30 @@ Test(hyperloglog, a_dense_add_logs_only_the_changed_bytes) {
     assert_recovers("k");
 }
 
+/* Single elements take a path of their own. Counting in between makes each change mark the estimate as stale.
+ */
+Test(hyperloglog, dense_adds_one_by_one_equal_one_add_of_all) {
+    static char one_by_one[16384], at_once[sizeof one_by_one];
+    size_t sizes[2];
+    uint64_t count;
+    OK(add_range(db, "k", 0, 2000));
+    OK(add_range(db, "all", 0, 2000));
+    OK(add_range(db, "all", 1900, 2400));
+
+    for (int i = 1900; i < 2400; i++) {
+        if (i % 2 == 0)
+            OK(blitzdb_hyperloglog_count_and_cache(db, T("k"), &count, NULL));
+        OK(add_range(db, "k", i, i + 1));
+    }
+
+    OK(blitzdb_get(db, T("k"), one_by_one, sizeof one_by_one, &sizes[0]));
+    OK(blitzdb_get(db, T("all"), at_once, sizeof at_once, &sizes[1]));
+    cr_assert(sizes[0] == 12304 && sizes[1] == 12304);
+    cr_assert_arr_eq(one_by_one + 16, at_once + 16, 12304 - 16);
+    cr_assert_eq(count_of(db, "k"), count_of(db, "all"));
+    assert_recovers("k");
+}
+
 /* A handle that cannot write still gets the estimate. */
 Test(hyperloglog, the_estimate_is_cached_once) {
     const blitzdb_section_options options = {
