@@ -167,6 +167,9 @@ static bool find(lua_State *lua, struct bzs_call *call, enum bzs_lua_registry_ke
             lua_pushlstring(lua, name.data, name.size);
             lua_pushvalue(lua, -2);
             lua_rawset(lua, 1);
+        } else {
+            lua_pushvalue(lua, -1);
+            lua_rawseti(lua, LUA_REGISTRYINDEX, BZS_LUA_SEEN_ONCE);
         }
     }
     lua_rawgeti(lua, -1, DIGEST);

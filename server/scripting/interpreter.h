@@ -25,7 +25,8 @@ enum bzs_lua_registry_key {
     BZS_LUA_GLOBALS = -1,   /**< The real table of globals, which scripts see through a proxy. */
     BZS_LUA_BY_DIGEST = -2, /**< The compiled scripts, keyed by digest. */
     BZS_LUA_BY_TEXT = -3,   /**< The compiled scripts, keyed by text. */
-
+    /** The last script that is in neither table. An error reply needs its digest after the stack is gone. */
+    BZS_LUA_SEEN_ONCE = -4,
 };
 
 /** The state that lasts for one use of an interpreter. */

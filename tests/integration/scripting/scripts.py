@@ -191,6 +191,14 @@ def case_scripts_that_run_once_are_not_kept_compiled(_, client):
     expect(client.ask("EVALSHA", digest("local a = 0 %s return a" % body), 0) == 100, "the cache still has its text")
 
 
+def case_a_new_script_that_fails_is_named(_, client):
+    """In some of these runs, the garbage collector works between the error and its reply."""
+    body = "local t = {} for i = 1, 2000 do t[i] = i end error('job %09d is not in the queue', 0)"
+    for number in range(3000):
+        script = "--%s\n%s" % ("c" * (int(digest(str(number)), 16) % 300), body % number)
+        expect_error(client.ask("EVAL", script, 0), "script: " + digest(script))
+
+
 def case_cache_is_bounded(_, client):
     client.ask("CONFIG", "SET", "script-cache-size", 30000)
     client.ask("SCRIPT", "LOAD", "return 'loaded'")
