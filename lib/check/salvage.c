@@ -2,7 +2,8 @@
  * An EDIT depends on all earlier edits. If salvage skips a damaged part of the WAL, a collection that was
  * changed there keeps its earlier state until a record replaces it. If the damaged part held a record that
  * replaced the collection, salvage may apply the later edits to the old collection. A COPY_ELEMENT whose
- * source has kept an earlier state is skipped and counted, so its target keeps an earlier state too.
+ * source has kept an earlier state is skipped and counted, so its target keeps an earlier state too. If the
+ * source was emptied and filled again, its version may still match, and the target then gets an old element.
  *
  * A PATCH also depends on earlier records. After a damaged part, salvage skips and counts the PATCHes for
  * each key until a record replaces that key's whole value. If the damage is between the snapshot's start and

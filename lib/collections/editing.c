@@ -481,17 +481,16 @@ blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status statu
 /*
  * A COPY_ELEMENT record interrupts a parallel replay, so it must save at least SAVED_BYTES_MIN bytes. It is
  * not used during a snapshot, which would have to keep the source list with all elements that leave it
- * meanwhile. The snapshot of a follower has no such choice, and the follower stops applying frames when the
- * kept lists exceed their budget (copy_sources.h). A leader therefore does not name a list that is large.
+ * meanwhile. A Raft leader never uses it, because it does not know when a follower writes a snapshot. That
+ * follower would stop applying frames once the kept lists exceeded their budget (copy_sources.h).
  */
 void bzd_editing_name_source(struct bzd_editing *to, const struct bzd_editing *from,
                              const struct bzd_move *move) {
-    enum { SAVED_BYTES_MIN = 768, REPLICATED_LIST_BYTES_MAX = 8 << 20 };
+    enum { SAVED_BYTES_MIN = 768 };
     const struct bzd_core *core = to->core;
     if (move->put.element.size < from->subject.txn_key->key.size + SAVED_BYTES_MIN ||
         from->value.type != &bzd_type_list || !bzd_txn_may_log_parts(to->subject.txn) ||
-        core->checkpoint.window != BZD_WINDOW_CLOSED ||
-        (core->uses_consensus && bzd_value_bytes(&from->value) > REPLICATED_LIST_BYTES_MAX))
+        core->checkpoint.window != BZD_WINDOW_CLOSED || core->uses_consensus)
         return;
     to->source = from->subject.txn_key;
     to->source_flags = (uint32_t)from->value.version << BZD_ELEMENT_FLAG_BITS |

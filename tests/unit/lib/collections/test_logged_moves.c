@@ -281,15 +281,15 @@ static void replicate(void) {
 /** Passes on a piece of the follower's snapshot, and makes three moves before the first piece. */
 static int deliver_and_move(void *pieces, const void *bytes, size_t size) {
     if ((*(unsigned *)pieces)++ == 0) {
-        cr_assert_lt(move(leader, "a", "b") + move(leader, "a", "b"), 2 * RECORDS_SIZE_MAX);
+        cr_assert_gt(move(leader, "a", "b") + move(leader, "a", "b"), 2 * SIZE);
         OK(blitzdb_del(leader, T("b")));
-        cr_assert_lt(move(leader, "a", "b"), RECORDS_SIZE_MAX);
+        cr_assert_gt(move(leader, "a", "b"), SIZE);
         replicate();
     }
     return deliver(newcomer, bytes, size);
 }
 
-/* The leader does not know of the follower's snapshot, which must therefore keep the source as it was. */
+/* The leader does not know of the follower's snapshot, so it logs the elements. */
 Test(logged_moves, a_follower_applies_moves_during_its_snapshot) {
     uint64_t begin, end;
     unsigned pieces = 0;
@@ -303,23 +303,5 @@ Test(logged_moves, a_follower_applies_moves_during_its_snapshot) {
 
     cr_assert_str_eq(both(follower), "z|y");
     cr_assert_str_eq(both(newcomer), "z|y");
-    close_group();
-}
-
-/* A follower would stop applying frames while its snapshot keeps such a list. */
-Test(logged_moves, a_leader_logs_the_elements_of_a_large_list) {
-    static const char element[1 << 20];
-    open_group();
-    for (unsigned i = 0; i < 10; i++) {
-        OK(blitzdb_list_push(leader, T("a"), TAIL, element, sizeof element));
-        replicate();
-    }
-
-    cr_assert_gt(move(leader, "a", "b"), sizeof element);
-    replicate();
-    cr_assert_lt(move(leader, "b", "a"), RECORDS_SIZE_MAX);
-    replicate();
-
-    cr_assert_eq(length(follower, "a"), 10);
     close_group();
 }
