@@ -1,7 +1,6 @@
 /**
  * @file
- * @brief The reader-writer lock of a shard: its state is one word, so that it shares a cache line with the
- * fields that a lookup needs.
+ * @brief The reader-writer lock of a shard, whose state is one word.
  *
  *     state: | 32 stripes | writer | queue | count of readers that hold the lock or try to |
  *

@@ -53,7 +53,7 @@ enum bzd_total {
 enum { BZD_GROUP_KEYSPACES = 16, BZD_GROUP_TOTALS = BZD_TOTAL_EXPIRING + 1 };
 
 struct bzd_partition {
-    /** This comes first, so that the table of keyspace 0 is close to the shard's lock. */
+    /** This comes first, so that the table of keyspace 0 begins a cache line of its shard. */
     struct bzd_table table;
     /* These fields are written under the lock, and read without it. */
     _Atomic uint64_t totals[BZD_TOTALS];

@@ -45,15 +45,15 @@ struct bzd_shard_compression {
 /** A shard should take an odd number of cache lines, so that the shard locks spread over all cache sets. */
 struct bzd_shard {
     /*
-     * One cache line holds the lock, the count of writes, and the fields of the first table that a lookup
-     * needs.
+     * The lock and the count of writes have a cache line of their own, which moves between the processors. A
+     * lookup needs only the next line to request its bucket, so the two cache misses overlap.
      */
     _Alignas(64) struct bzd_rwlock lock;
     _Atomic uint64_t writes; /**< Counts changes by callers, but not expiry, eviction or recovery. It is read
                                 without the lock. */
     /* guarded by `lock` */
     /** The partition of keyspace 0, which is also the head of the list of partitions. */
-    struct bzd_partition first;
+    _Alignas(64) struct bzd_partition first;
     struct bzd_arena *arena;
     struct bzd_keyspaces *keyspaces; /**< the keyspaces of the store */
     uint32_t index;                  /**< its index in the store */

@@ -34,7 +34,7 @@
 #include "table/table_places.h"
 
 struct bzd_table {
-    /* what a look-up needs comes first, and so shares a cache line or two with the lock before it */
+    /* The fields that a lookup needs come first, so that they share a cache line. */
     struct bzd_arena *arena; /**< where the entries live */
     uint32_t bucket_count;   /**< 0 until the first reservation */
     uint32_t bucket_mask;    /**< the bits of a hash that are needed for this many buckets */
