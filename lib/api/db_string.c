@@ -22,7 +22,8 @@ struct look {
     bzd_block name;
     bzd_block hash; /**< the hash is in the low half */
     struct bzd_shard *shard;
-    bzd_ref ref; /**< the entry that find() found */
+    bzd_ref ref;    /**< the entry that find() found */
+    uint8_t *block; /**< its address */
 };
 
 static INLINE bool is_name(size_t key_size) {
@@ -37,8 +38,8 @@ static INLINE bool is_long(size_t key_size) {
 BZD_WITH_AES static INLINE struct look begin(const struct blitzdb *db, const struct bzd_fast_path *fast_path,
                                              struct bzd_shard *const *shards, const void *key,
                                              size_t key_size) {
-    struct look look;
-    if (is_name(key_size)) { /* The branch is chosen at compile time. */
+    struct look look = {0};
+    if (is_name(key_size)) { /* For keyspace 0, the branch is chosen at compile time. */
         look.name = bzd_block_load_fresh_ends(key, key_size);
         look.hash = bzd_hash_name(&fast_path->name_key, look.name, key_size);
     } else {
@@ -70,23 +71,38 @@ static INLINE const struct bzd_bucket *bucket_of(const struct bzd_table *table, 
     return table->bucket_count > 0 ? bzd_bucket_at(table, index) : &empty_bucket;
 }
 
-/** Returns the key's entry if it is in the most likely slot and is a string without an expiry. Otherwise it
- * returns NULL. */
-BZD_WITH_AES static INLINE uint8_t *find(struct look *look, unsigned keyspace, const uint8_t *key,
-                                         size_t key_size) {
-    const struct bzd_table *table = bzd_shard_table(look->shard, keyspace);
+/**
+ * Sets `look->ref` to the first entry that has the key's tag, in its bucket or in the first overflow node.
+ * Returns false if there is none.
+ */
+BZD_WITH_AES static INLINE bool find_tag(struct look *look, const struct bzd_table *table) {
     const struct bzd_bucket *bucket = bucket_of(table, (uint32_t)bzd_block_low(look->hash));
-    uint64_t match = bzd_block_matches(bzd_block_spread_tag(look->hash), bucket) & 0x1FFu;
-    if (!LIKELY(match != 0)) {
-        if (bucket->overflow != 0) /* The general path will search the overflow bucket. */
-            bzd_prefetch(bzd_overflow_at(table, bucket->overflow));
-        return NULL;
+    const bzd_block tag = bzd_block_spread_tag(look->hash);
+    unsigned match = bzd_block_matches(tag, bucket);
+    if (LIKELY((match & ((1u << BZD_BUCKET_SLOTS) - 1)) != 0)) {
+        look->ref = bzd_bucket_ref(bucket, (unsigned)__builtin_ctz(match));
+        return true;
     }
-    look->ref = bzd_bucket_ref(bucket, (size_t)__builtin_ctzll(match));
-    uint8_t *block = bzd_arena_at(table->arena, look->ref);
-    bool is_it = LIKELY(block[0] == (uint8_t)keyspace) && LIKELY(block[1] == (uint8_t)key_size) &&
-                 LIKELY(is_key(look, block + BZD_ENTRY_SMALL_HEADER, key, key_size));
-    return is_it ? block : NULL;
+    if (bucket->overflow == 0)
+        return false;
+    const struct bzd_overflow *node = bzd_overflow_at(table, bucket->overflow);
+    match = bzd_block_matches(tag, node);
+    if ((match & ((1u << BZD_OVERFLOW_SLOTS) - 1)) == 0)
+        return false;
+    look->ref = bzd_overflow_ref(node, (unsigned)__builtin_ctz(match));
+    return true;
+}
+
+/** Returns true if find_tag() finds the key, and its value is a short string without an expiry. */
+BZD_WITH_AES static INLINE bool find(struct look *look, unsigned keyspace, const uint8_t *key,
+                                     size_t key_size) {
+    const struct bzd_table *table = bzd_shard_table(look->shard, keyspace);
+    if (!LIKELY(find_tag(look, table)))
+        return false;
+    uint8_t *block = look->block = bzd_arena_at(table->arena, look->ref);
+    if (!LIKELY(block[0] == (uint8_t)keyspace) || !LIKELY(block[1] == (uint8_t)key_size))
+        return false;
+    return LIKELY(is_key(look, block + BZD_ENTRY_SMALL_HEADER, key, key_size));
 }
 
 static __attribute__((noinline)) void copy_shared(uint8_t *to, const uint8_t *from, size_t size) {
@@ -127,13 +143,13 @@ BZD_WITH_AES static INLINE blitzdb_status get(blitzdb *db, const void *key, size
     struct bzd_shard *shard = look.shard;
     if (!LIKELY(bzd_rwlock_read_try(&shard->lock)))
         goto general;
-    if (LIKELY(atomic_load_explicit(&kept_db->fast_path, memory_order_relaxed) == fast_path)) {
-        const uint8_t *block = find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size);
-        if (LIKELY(block != NULL) && LIKELY(block[2] <= buffer_size) &&
-            LIKELY(!atomic_load_explicit(&fast_path->tracks_use, memory_order_relaxed))) {
-            *value_size_out = block[2];
-            copy_on_path(is_first || is_name(key_size), buffer, block + BZD_ENTRY_SMALL_HEADER + key_size,
-                         block[2]);
+    if (LIKELY(atomic_load_explicit(&kept_db->fast_path, memory_order_relaxed) == fast_path) &&
+        LIKELY(!atomic_load_explicit(&fast_path->tracks_use, memory_order_relaxed)) &&
+        find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size)) {
+        const size_t size = look.block[2];
+        if (LIKELY(size <= buffer_size)) {
+            *value_size_out = size;
+            copy_on_path(is_first, buffer, look.block + BZD_ENTRY_SMALL_HEADER + key_size, size);
             bzd_rwlock_read_release(&shard->lock);
             return BLITZDB_OK;
         }
@@ -215,9 +231,10 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
         LIKELY(!bzd_shard_may_be_watched(shard, bzd_block_low(look.hash))) &&
         LIKELY((slow_reasons = atomic_load_explicit(&fast_path->slow_reasons, memory_order_relaxed)) <
                BZD_SLOW_PATH_LIMIT)) {
-        uint8_t *block = find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size);
         uint64_t position = 0;
-        bool fits = LIKELY(block != NULL) && LIKELY(block[2] == value_size);
+        const bool fits = find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size) &&
+                          LIKELY(look.block[2] == value_size);
+        uint8_t *block = look.block;
         /* Without this barrier, the compiler uses the entry's size, which is still being loaded. */
         __asm__("" : "+r"(value_size));
         if (fits) {
@@ -283,17 +300,13 @@ BZD_WITH_AES static __attribute__((noinline)) blitzdb_status get_in_other(blitzd
                                                                           size_t key_size, void *buffer,
                                                                           size_t buffer_size,
                                                                           size_t *value_size_out) {
-    if (LIKELY(is_name(key_size)))
-        return get(db, key, key_size, buffer, buffer_size, value_size_out, false);
-    SAY(is_long(key_size));
+    SAY(is_name(key_size) || is_long(key_size));
     return get(db, key, key_size, buffer, buffer_size, value_size_out, false);
 }
 
 BZD_WITH_AES static __attribute__((noinline)) blitzdb_status
 set_in_other(blitzdb *db, const void *key, size_t key_size, const void *value, size_t value_size) {
-    if (LIKELY(is_name(key_size)))
-        return set_over(db, key, key_size, value, value_size, db->core->has_log, false);
-    SAY(is_long(key_size));
+    SAY(is_name(key_size) || is_long(key_size));
     return set_over(db, key, key_size, value, value_size, db->core->has_log, false);
 }
 
