@@ -91,7 +91,9 @@ void Options::refuse_name() const {
 
 std::vector<KnownStore> choose_stores(const Options &options) {
     std::vector<KnownStore> known = known_stores();
-    known.push_back({"floor", false, false, open_floor}); // It is no store, so it must be asked for.
+    known.push_back(
+        {"floor", false, false, open_floor}); // The floors are no stores, so they must be asked for.
+    known.push_back({"padded", false, false, open_padded_floor});
     std::vector<std::string> names = options.list();
     std::string all;
     for (const KnownStore &store : known)

@@ -1,6 +1,9 @@
 // The least work that a thread-safe hash table does for a GET or SET: it takes a lock, reads a bucket, reads
 // the item and copies its value. It is a floor and not a store. It has a fixed size, keys of 16 bytes and
 // values of 64, a hash function that anybody can attack, and no deletion.
+//
+// The padded floor adds no-ops until a call has as many instructions as a call of BlitzDB. Fewer calls then
+// fit into the processor's reorder window, so fewer of their cache misses overlap.
 #include <atomic>
 #include <cstdint>
 #include <cstring>
@@ -58,7 +61,7 @@ struct Table {
 };
 
 // One thread fills the table. After that, only values change, under the lock of their key.
-class FloorSession : public Session {
+template <int NO_OPS> class FloorSession : public Session {
   public:
     explicit FloorSession(Table &table) : table_(table) {
     }
@@ -76,6 +79,7 @@ class FloorSession : public Session {
 
   private:
     template <class Action> bool visit(std::string_view key, bool adds, Action action) {
+        asm volatile(".rept %c0; nop; .endr" : : "i"(NO_OPS));
         uint64_t words[2];
         std::memcpy(words, key.data(), sizeof words);
         uint64_t hash = (words[0] * 0x9E3779B97F4A7C15u ^ words[1]) * 0xD6E8FEB86659FD93u;
@@ -109,12 +113,21 @@ class FloorSession : public Session {
     Table &table_;
 };
 
+template <int NO_OPS> std::unique_ptr<Store> open_with(const Plan &plan) {
+    if (plan.key_size != sizeof(Item::key) || plan.value_size != sizeof(Item::value))
+        give_up("the floor has keys of 16 bytes and values of 64");
+    return std::make_unique<StoreOf<Table, FloorSession<NO_OPS>>>(plan.items);
+}
+
 } // namespace
 
 std::unique_ptr<Store> open_floor(const Plan &plan) {
-    if (plan.key_size != sizeof(Item::key) || plan.value_size != sizeof(Item::value))
-        give_up("the floor has keys of 16 bytes and values of 64");
-    return std::make_unique<StoreOf<Table, FloorSession>>(plan.items);
+    return open_with<0>(plan);
+}
+
+std::unique_ptr<Store> open_padded_floor(const Plan &plan) {
+    return open_with<90>(
+        plan); // With gcc on x86-64, the floor's GET has 60 instructions and BlitzDB's has 150.
 }
 
 } // namespace bench

@@ -17,6 +17,7 @@ std::unique_ptr<Store> open_map_with_locks(const Plan &plan);
 std::unique_ptr<Store> open_lmdb(const Plan &plan);
 std::unique_ptr<Store> open_rocksdb(const Plan &plan);
 std::unique_ptr<Store> open_floor(const Plan &plan);
+std::unique_ptr<Store> open_padded_floor(const Plan &plan);
 
 } // namespace bench
 
