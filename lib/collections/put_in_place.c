@@ -93,20 +93,19 @@ static blitzdb_status begin_replacement(struct bzd_editing *editing, const struc
 
 /**
  * Finishes the replacement of a field. If the held blob is the version that is to stay, it is put into the
- * field's page. Otherwise the reference to it is dropped.
+ * field's page.
  */
 static void end_replacement(struct bzd_tree *tree, const struct held_blob *blob, bool is_undone) {
     struct bzd_decoded field;
     struct bzd_found found;
-    if (blob->is_old != is_undone) {
-        release_blob(tree, blob);
-        return;
+    if (blob->is_old == is_undone) {
+        bzd_type_hash.decode(bzd_cell_bytes(tree->home.heap, blob->stub, BZD_BLOB_MARK), &field);
+        bzd_type_hash.find(tree, bzd_element_name(&field.element), &found);
+        const struct bzd_item item = {
+            .stub = blob->stub, .hash = found.hash, .deadline_ms = field.element.expire_at_ms};
+        (void)bzd_tree_replace(tree, found.places, &item);
     }
-    bzd_type_hash.decode(bzd_cell_bytes(tree->home.heap, blob->stub, BZD_BLOB_MARK), &field);
-    bzd_type_hash.find(tree, bzd_element_name(&field.element), &found);
-    const struct bzd_item item = {
-        .stub = blob->stub, .hash = found.hash, .deadline_ms = field.element.expire_at_ms};
-    (void)bzd_tree_replace(tree, found.places, &item);
+    release_blob(tree, blob);
 }
 
 /** Adds the hash of a name. Returns false if it is there already, because a name must not change twice. */

@@ -272,6 +272,11 @@ bool bzd_item_assemble(struct bzd_home home, const struct bzd_item *item, uint8_
                        struct bzd_cell *cell_out) {
     size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;
     *cell_out = (struct bzd_cell){body, bzd_item_size_byte(item), (uint8_t)item->hash};
+    if (item->stub != NULL) {
+        cell_out->size = BZD_BLOB_MARK;
+        bzd_heap_retain(home.heap, bzd_stub_ref(memcpy(body, item->stub, BZD_STUB_SIZE)));
+        return true;
+    }
     if (cell_out->size == BZD_BLOB_MARK) {
         bzd_ref ref;
         struct bzd_head *blob = bzd_heap_alloc_blob(home.heap, home.arena, size, &ref);
@@ -341,9 +346,7 @@ blitzdb_status bzd_page_put(struct bzd_page_change *change, bool replaces, const
     const int old_size = replaces ? bzd_page_sizes(change->page)[change->index] : -1;
     if (old_size == BZD_BLOB_MARK && item->deadline_ms == 0 && overwrite_blob(heap, change->body, item))
         return BLITZDB_OK;
-    if (item->stub != NULL)
-        cell = (struct bzd_cell){memcpy(body, item->stub, BZD_STUB_SIZE), BZD_BLOB_MARK, (uint8_t)item->hash};
-    else if (!bzd_item_assemble(change->home, item, body, &cell))
+    if (!bzd_item_assemble(change->home, item, body, &cell))
         return BLITZDB_NO_MEMORY;
     if (cell.size == old_size) {
         if (old_size == BZD_BLOB_MARK)

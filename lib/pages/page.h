@@ -19,9 +19,7 @@ struct bzd_item {
     bool needs_blob;     /**< The item is put into a blob even if it would fit into the page. */
     uint16_t room;       /**< extra bytes for later items, if this is the first item of its tree */
     int64_t deadline_ms; /**< 0 if there is none */
-    /**
-     * If this is not NULL, the item is an existing blob and `parts` is unused. bzd_page_put() then takes over
-     * the reference in this stub.
+    /** If this is not NULL, the item is the blob of this stub, which gets another owner. No part is copied.
      */
     const uint8_t *stub;
 };

@@ -60,6 +60,9 @@ struct bzd_edit {
     blitzdb_element element;
     uint64_t rank;
     uint64_t count;
+    /** In a list, this may be the stub of a blob that holds the element. The blob is then shared, not copied.
+     */
+    const uint8_t *stub;
 };
 
 static inline struct bzd_slice bzd_element_name(const blitzdb_element *element) {

@@ -24,6 +24,7 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
     uint8_t scratch[BZD_INTEGER_ITEM_MAX];
     struct bzd_item item;
     make_item(tree, &edit->element, scratch, &item);
+    item.stub = edit->stub;
     struct bzd_place place;
     bzd_place_at_rank(&place, tree,
                       edit->kind == BZD_EDIT_PUT ? bzd_tree_count(tree->home.heap, tree->root) : edit->rank);
