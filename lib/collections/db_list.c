@@ -100,20 +100,50 @@ static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_req
     return pop(editing, request->number, bzd_editing_keep, editing);
 }
 
+/**
+ * The element of a move, which the caller sees after the keys have been unlocked. A large element is not
+ * copied for that. The move holds a reference to its blob instead.
+ */
+struct moved {
+    blitzdb_element_fn see; /**< This is NULL once the element has been shown. */
+    void *user;
+    uint8_t size; /**< the size byte of the item, as in its page */
+    struct bzd_decoded decoded;
+    uint8_t body[BZD_BLOB_MARK];
+};
+
+static int show_once(void *user, const blitzdb_element *element) {
+    struct moved *moved = user;
+    if (moved->see != NULL)
+        (void)moved->see(moved->user, element);
+    moved->see = NULL;
+    return 0;
+}
+
 static blitzdb_status plan_move(struct bzd_editing *from, const struct bzd_request *request,
                                 const struct bzd_value *target, int64_t to_end, struct bzd_move *move_out) {
     const uint64_t length = bzd_value_count(&from->value);
     const uint64_t rank = request->number == BLITZDB_LIST_HEAD ? 0 : length - 1;
+    struct moved *moved = request->results.user;
+    struct bzd_place *place = move_out->source.places;
     (void)target;
     if (length == 0)
         return BLITZDB_NOT_FOUND;
-    bzd_place_at_rank(move_out->source.places, from->value.trees, rank);
-    bzd_type_decode_name(bzd_place_item(move_out->source.places), &move_out->source.it);
+    bzd_place_at_rank(place, from->value.trees, rank);
+    moved->size = bzd_page_sizes(place->page)[place->index];
+    memcpy(moved->body, place->body, bzd_body_size(moved->size));
+    bzd_type_decode_name(bzd_cell_bytes(place->heap, moved->body, moved->size), &moved->decoded);
     move_out->take = (struct bzd_edit){.kind = BZD_EDIT_CUT, .rank = rank, .count = 1};
     move_out->put = (struct bzd_edit){.kind = to_end == BLITZDB_LIST_HEAD ? BZD_EDIT_INSERT : BZD_EDIT_PUT,
-                                      .element = move_out->source.it.element};
+                                      .element = moved->decoded.element};
     move_out->target.is_there = false;
-    return bzd_editing_keep(from, &move_out->put.element);
+    if (moved->size != BZD_BLOB_MARK)
+        return BLITZDB_OK;
+    bzd_heap_retain(place->heap, bzd_stub_ref(moved->body));
+    /* A read view of the database assumes that a key still uses the shared blobs of its old version. */
+    if (!bzd_shard_has_views(from->subject.txn_key->shard))
+        move_out->put.stub = moved->body;
+    return BLITZDB_OK;
 }
 
 /**
@@ -125,11 +155,6 @@ static blitzdb_status run_rotate(struct bzd_editing *editing, const struct bzd_r
     blitzdb_status status = plan_move(editing, request, NULL, request->flags, &move);
     if (status != BLITZDB_OK)
         return status;
-    /*
-     * The insert may free the page that holds the element, so the bytes are read from the copy at the end of
-     * `taken`.
-     */
-    move.put.element.data = editing->taken.data + editing->taken.size - move.put.element.size;
     bzd_editing_name_source(editing, editing, &move);
     move.take.rank += request->number == BLITZDB_LIST_TAIL && request->flags == BLITZDB_LIST_HEAD;
     editing->outcome.added = editing->outcome.removed = 1;
@@ -144,21 +169,33 @@ blitzdb_status blitzdb_list_move(blitzdb *db, const void *key, size_t key_size, 
                                  blitzdb_outcome *outcome_out) {
     if (end > BLITZDB_LIST_TAIL || to_end > BLITZDB_LIST_TAIL)
         return BLITZDB_INVALID;
+    struct moved moved; /* plan_move() fills in the rest. */
+    moved.see = see;
+    moved.user = user;
+    moved.size = 0;
     struct bzd_request take = {.run = run_take,
                                .plan_move = plan_move,
                                .type = BLITZDB_TYPE_LIST,
                                .number = end,
-                               .results = {.outcome = outcome_out, .see = see, .user = user}};
+                               .results = {.outcome = outcome_out, .see = show_once, .user = &moved}};
     const struct bzd_request put = {
         .run = run_push, .type = BLITZDB_TYPE_LIST, .grows = true, .number = to_end};
+    blitzdb_status status;
     if (db != NULL && db->scope == NULL && key != NULL && to != NULL && key_size <= BLITZDB_SIZE_MAX &&
         bzd_slice_equal(bzd_slice_of(key, key_size), bzd_slice_of(to, to_size))) {
         take.run = run_rotate;
         take.grows = true;
         take.flags = to_end;
-        return bzd_request_submit(&take, db, key, key_size);
+        status = bzd_request_submit(&take, db, key, key_size);
+    } else {
+        status = bzd_request_move(&take, &put, db, bzd_slice_of(key, key_size), bzd_slice_of(to, to_size));
     }
-    return bzd_request_move(&take, &put, db, bzd_slice_of(key, key_size), bzd_slice_of(to, to_size));
+    /* A move that was not made in place has already shown a copy of the element. */
+    if (status == BLITZDB_OK && db->scope == NULL)
+        (void)show_once(&moved, &moved.decoded.element);
+    if (moved.size == BZD_BLOB_MARK)
+        bzd_heap_release_blobs(&db->core->store.heap, &moved.size, 1, moved.body);
+    return status;
 }
 
 /* -- By index ---------------------------------------------------------------------------------------- */

@@ -4,8 +4,10 @@
  */
 #include <errno.h>
 
-#include "collection_fixture.h"
 #include "memory/arena.h"
+#include "write/core.h"
+
+#include "collection_fixture.h"
 
 TestSuite(moves, .init = fixture_open, .fini = fixture_close, .timeout = 120);
 
@@ -104,6 +106,24 @@ Test(moves, a_move_is_whole_or_gone) {
     for (size_t i = 0; i < sizeof moves / sizeof *moves; i++)
         for (unsigned fault = 0; fault < 40; fault++)
             check_move(&moves[i], fault / 2, fault % 2 == 1);
+}
+
+/* Both lists and the move itself hold references to the blob of a large element. */
+Test(moves, a_failed_move_of_a_large_element_leaks_no_blob) {
+    static const char element[1000];
+    for (unsigned i = 0; i < 20 * 4; i++) {
+        const unsigned target_length = i / 20;
+        const struct move move = {.type = LIST, .to = target_length < 3 ? "b" : "a", .to_end = 1};
+        for (unsigned n = 0; n < 2 + target_length; n++)
+            OK(blitzdb_list_push(db, n < 2 ? "a" : "b", 1, BLITZDB_LIST_TAIL, element, sizeof element));
+
+        const blitzdb_status status = run(db, &move, i % 20);
+
+        cr_assert(status == BLITZDB_OK || status == BLITZDB_NO_MEMORY);
+        cr_assert_eq(length(db, "a") + length(db, "b"), 2 + target_length);
+        OK(blitzdb_flush_keyspace(db));
+        cr_assert_eq(bzd_store_data_bytes(&db->core->store), 0);
+    }
 }
 
 /* A large set has no order to restore, so an optimistic transaction records reverse edits for it. */

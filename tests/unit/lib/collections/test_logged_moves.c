@@ -5,6 +5,7 @@
  */
 #include <blitzdb/consensus.h>
 #include <blitzdb/format.h>
+#include <blitzdb/read_view.h>
 
 #include "store/apply.h"
 #include "write/core.h"
@@ -175,6 +176,92 @@ Test(logged_moves, a_move_during_a_snapshot_logs_the_element) {
     strcpy(expected, both(db));
     reopen();
     cr_assert_str_eq(both(db), expected);
+}
+
+/** Counts the elements that it sees, and keeps the address of the last one. */
+struct sighting {
+    unsigned count;
+    const void *data;
+};
+
+static int note_sighting(void *user, const blitzdb_element *element) {
+    struct sighting *sighting = user;
+    sighting->count++;
+    sighting->data = element->data;
+    return note_letter(NULL, element);
+}
+
+static const void *address_at(const char *key, int64_t index) {
+    const blitzdb_range range = {
+        .struct_size = sizeof range, .kind = BLITZDB_RANGE_RANK, .first = index, .last = index};
+    struct sighting sighting = {0};
+    OK(blitzdb_collection_range(db, T(key), LIST, &range, note_sighting, &sighting, NULL));
+    return sighting.data;
+}
+
+/** Moves the head of "a" to the tail of a list, and returns true if the element has kept its address. */
+static bool moves_without_copy(const char *to) {
+    const void *before = address_at("a", 0);
+    struct sighting sighting = {0};
+    OK(blitzdb_list_move(db, T("a"), HEAD, T(to), TAIL, note_sighting, &sighting, NULL));
+    cr_assert_eq(sighting.count, 1);
+    return sighting.data == before && address_at(to, -1) == before;
+}
+
+/* The moves rotate a list, create the target, edit both lists, and delete the source. */
+Test(logged_moves, a_large_element_is_not_copied) {
+    push(db, "a", "xyz");
+
+    cr_assert(moves_without_copy("a"));
+    for (unsigned i = 0; i < 3; i++)
+        cr_assert(moves_without_copy("b"));
+
+    cr_assert_str_eq(both(db), "|yzx");
+    OK(blitzdb_del(db, T("b")));
+    cr_assert_eq(bzd_store_data_bytes(&db->core->store), 0);
+}
+
+/* The frozen value shares the page of the source, so the move cannot be made in place. */
+Test(logged_moves, a_staged_move_shows_its_element_once) {
+    blitzdb_value *view;
+    push(db, "a", "xy");
+    push(db, "b", "p");
+    OK(blitzdb_value_freeze(db, T("a"), LIST, &view));
+
+    (void)moves_without_copy("b");
+
+    blitzdb_value_destroy(view);
+    cr_assert_str_eq(both(db), "y|px");
+    OK(blitzdb_flush_keyspace(db));
+    cr_assert_eq(bzd_store_data_bytes(&db->core->store), 0);
+}
+
+static int delete_target(void *user, const blitzdb_element *element) {
+    OK(blitzdb_del(db, T("b")));
+    push(db, "c", "pq");
+    return note_letter(user, element);
+}
+
+/* The keys are unlocked during the callback, so another thread could delete the element. */
+Test(logged_moves, the_shown_element_outlives_its_list) {
+    push(db, "a", "xy");
+    seen[0] = '\0';
+
+    OK(blitzdb_list_move(db, T("a"), HEAD, T("b"), TAIL, delete_target, NULL, NULL));
+
+    cr_assert_str_eq(seen, "x");
+}
+
+/* The view would not count a shared blob as memory that it holds. */
+Test(logged_moves, a_large_element_is_copied_while_a_read_view_is_open) {
+    blitzdb_read_view *view;
+    push(db, "a", "xyz");
+    OK(blitzdb_read_view_open(db, NULL, &view));
+
+    cr_assert_not(moves_without_copy("a"));
+
+    blitzdb_read_view_close(view);
+    cr_assert_str_eq(both(db), "yzx|");
 }
 
 static void end_section(void *user) {
