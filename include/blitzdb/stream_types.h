@@ -70,6 +70,11 @@ enum blitzdb_stream_flags {
      * entries, it saves looking up the consumers' names, which are then NULL. Since 0.1.2
      */
     BLITZDB_STREAM_IDS_ONLY = 0x40000,
+    /**
+     * Takes the entries of a span from its two ends in turn: the first, the last, the second, and so on.
+     * Pending entries that are not idle long enough also take their turn. Since 0.1.2
+     */
+    BLITZDB_STREAM_BOTH_ENDS = 0x80000,
 };
 
 /** How an entry is added, and how a stream is trimmed. */
@@ -96,7 +101,7 @@ typedef struct blitzdb_stream_options {
 /** A range of entries or of pending entries. Both bounds are inclusive. */
 typedef struct blitzdb_stream_span {
     size_t struct_size;    /**< sizeof(blitzdb_stream_span) */
-    uint32_t flags;        /**< ::BLITZDB_STREAM_REVERSE, ::BLITZDB_STREAM_UP_TO, ::BLITZDB_STREAM_IDS_ONLY */
+    uint32_t flags;        /**< REVERSE, UP_TO, IDS_ONLY and BOTH_ENDS of ::blitzdb_stream_flags */
     uint32_t reserved;     /**< must be zero */
     blitzdb_stream_id min; /**< the smallest id */
     blitzdb_stream_id max; /**< the greatest id, if ::BLITZDB_STREAM_UP_TO is set */

@@ -29,8 +29,8 @@ static bool take_span(const blitzdb_stream_span *given, blitzdb_stream_span *spa
         span_out->max = BZD_ID_MAX;
     if (span_out->limit == 0)
         span_out->limit = UINT64_MAX;
-    return (span_out->flags &
-            ~(unsigned)(BLITZDB_STREAM_REVERSE | BLITZDB_STREAM_UP_TO | BLITZDB_STREAM_IDS_ONLY)) == 0;
+    return (span_out->flags & ~(unsigned)(BLITZDB_STREAM_REVERSE | BLITZDB_STREAM_UP_TO |
+                                          BLITZDB_STREAM_IDS_ONLY | BLITZDB_STREAM_BOTH_ENDS)) == 0;
 }
 
 /**
@@ -38,6 +38,7 @@ static bool take_span(const blitzdb_stream_span *given, blitzdb_stream_span *spa
  */
 static uint64_t follow_span(struct bzd_rows *rows, const blitzdb_stream_span *span) {
     rows->is_backwards = (span->flags & BLITZDB_STREAM_REVERSE) != 0;
+    rows->alternates = (span->flags & BLITZDB_STREAM_BOTH_ENDS) != 0;
     return bzd_rows_left(rows) < span->limit ? bzd_rows_left(rows) : span->limit;
 }
 
@@ -173,18 +174,23 @@ struct owned_start {
     uint64_t consumer, rank;
 };
 
+/** Returns the rank at which the ids of a consumer begin, and remembers it in `known`. */
+static uint64_t rank_of_owned(const struct visit *visit, uint64_t consumer, struct owned_start *known) {
+    if (known->consumer != consumer || consumer == 0) {
+        const struct bzd_row_name owner = bzd_row_owner(visit->group.number, consumer);
+        *known = (struct owned_start){consumer, bzd_row_rank(&visit->reading.value.trees[1], &owner)};
+    }
+    return known->rank;
+}
+
 /**
  * Counts the pending entries of a consumer. Its ids end at the rank where those of the consumer with the next
- * number begin. That rank is stored in `known`, which saves a search if that consumer is counted next.
+ * number begin. That rank stays in `known`, which saves a search if that consumer is counted next.
  */
 static uint64_t count_owned(const struct visit *visit, uint64_t consumer, struct owned_start *known) {
-    const struct bzd_tree *index = &visit->reading.value.trees[1];
-    struct bzd_row_name owner = bzd_row_owner(visit->group.number, consumer);
-    const uint64_t first =
-        known->consumer == consumer && consumer != 0 ? known->rank : bzd_row_rank(index, &owner);
-    owner = bzd_row_owner(visit->group.number, consumer + 1);
-    *known = (struct owned_start){consumer + 1, bzd_row_rank(index, &owner)};
-    return known->rank > first ? known->rank - first : 0;
+    const uint64_t first = rank_of_owned(visit, consumer, known);
+    const uint64_t end = rank_of_owned(visit, consumer + 1, known);
+    return end > first ? end - first : 0;
 }
 
 blitzdb_status blitzdb_stream_list_consumers(blitzdb *db, const void *key, size_t key_size,

@@ -190,7 +190,7 @@ static void begin(struct bzd_rows *rows, const struct bzd_tree *tree, size_t pre
     rows->tree = tree;
     rows->ranks = ranks;
     rows->prefix_size = prefix_size;
-    rows->is_backwards = rows->has_begun = false;
+    rows->is_backwards = rows->alternates = rows->can_step = false;
 }
 
 void bzd_rows_of_entries(struct bzd_rows *rows, const struct bzd_value *stream, blitzdb_stream_id min,
@@ -241,10 +241,11 @@ bool bzd_rows_next(struct bzd_rows *rows) {
     if (bzd_rows_left(rows) == 0)
         return false;
     const uint64_t rank = rows->is_backwards ? --rows->ranks.end : rows->ranks.begin++;
-    if (rows->has_begun)
+    if (rows->can_step)
         return bzd_place_step(&rows->place, rows->is_backwards);
     bzd_place_at_rank(&rows->place, rows->tree, rank);
-    rows->has_begun = true;
+    rows->can_step = !rows->alternates;
+    rows->is_backwards ^= rows->alternates;
     return true;
 }
 

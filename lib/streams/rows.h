@@ -117,7 +117,9 @@ struct bzd_rows {
     struct bzd_ranks ranks; /**< the rows that have not been visited yet */
     /** The size of the prefix that the names of all these rows share. An id or a user's name follows it. */
     size_t prefix_size;
-    bool is_backwards, has_begun;
+    bool is_backwards;
+    bool alternates; /**< The direction changes after each row. */
+    bool can_step;   /**< `place` is next to the row that comes next. */
     struct bzd_place place;
 };
 

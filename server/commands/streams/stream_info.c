@@ -300,14 +300,21 @@ static void run_help(struct bzs_call *call) {
 
 /** The parts of XPENDING's summary, which are collected before the reply can begin. */
 struct summary {
-    blitzdb_stream_id id;
+    blitzdb_stream_id first, last;
+    bool has_first;
     struct bzs_reply busy; /**< the consumers that have pending entries */
     size_t busy_count;
 };
 
-static int take_id(void *summary, const blitzdb_stream_pending *pending) {
-    ((struct summary *)summary)->id = pending->id;
-    return 1;
+/** Receives the first pending entry, and then the last one if there are several. */
+static int take_end(void *user, const blitzdb_stream_pending *pending) {
+    struct summary *summary = user;
+    summary->last = pending->id;
+    if (summary->has_first)
+        return 1;
+    summary->first = pending->id;
+    summary->has_first = true;
+    return 0;
 }
 
 static int take_busy(void *user, const blitzdb_stream_consumer *consumer) {
@@ -327,9 +334,9 @@ static void show_summary(struct report *report) {
     struct bzs_reply *reply = report->reply;
     struct summary summary = {.busy.protocol = reply->protocol};
     uint64_t pending = 0;
-    report->span.flags = BLITZDB_STREAM_IDS_ONLY;
-    note(report,
-         blitzdb_stream_list_pending(report->db, NULL, 0, group, &report->span, take_id, &summary, &pending));
+    report->span.flags = BLITZDB_STREAM_IDS_ONLY | BLITZDB_STREAM_BOTH_ENDS;
+    note(report, blitzdb_stream_list_pending(report->db, NULL, 0, group, &report->span, take_end, &summary,
+                                             &pending));
     bzs_reply_array(reply, 4);
     bzs_reply_integer(reply, (int64_t)pending);
     if (pending == 0) {
@@ -338,11 +345,8 @@ static void show_summary(struct report *report) {
         bzs_reply_null_array(reply);
         return;
     }
-    bzs_reply_stream_id(reply, summary.id);
-    report->span.flags |= BLITZDB_STREAM_REVERSE;
-    note(report,
-         blitzdb_stream_list_pending(report->db, NULL, 0, group, &report->span, take_id, &summary, NULL));
-    bzs_reply_stream_id(reply, summary.id);
+    bzs_reply_stream_id(reply, summary.first);
+    bzs_reply_stream_id(reply, summary.last);
     note(report, blitzdb_stream_list_consumers(report->db, NULL, 0, group, take_busy, &summary, NULL));
     bzs_reply_array(reply, summary.busy_count);
     bzs_reply_take(reply, &summary.busy);

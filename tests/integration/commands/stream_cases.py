@@ -67,6 +67,13 @@ def consumers_take_turns(stage):
     same(waiter.read(), [[b"k", entries(4)]])
 
 
+def summary_of_pending(stage):
+    stage.run(CREATE, *adding(1, 2, 3), "XREADGROUP GROUP g b COUNT 1 STREAMS k >")
+    same(stage.run("XPENDING k g"), [1, b"1-0", b"1-0", [[b"b", b"1"]]])
+    stage.run("XREADGROUP GROUP g a STREAMS k >")
+    same(stage.run("XPENDING k g"), [3, b"1-0", b"3-0", [[b"a", b"2"], [b"b", b"1"]]])
+
+
 def consumer_ends_with_its_group(stage):
     for way in "DEL k|XGROUP DESTROY k g|FLUSHDB|FLUSHALL|SWAPDB 0 1|RENAME k a|MOVE k 1|PEXPIRE k 20|SET k v".split("|"):
         waiters = consumer(stage, after=["FLUSHALL", CREATE]), consumer(stage)
@@ -164,6 +171,7 @@ CASES = [
     reader_outlasts_its_stream,
     last_entry_and_several_keys,
     consumers_take_turns,
+    summary_of_pending,
     consumer_ends_with_its_group,
     wait_in_vain,
     nothing_lost_nothing_twice,

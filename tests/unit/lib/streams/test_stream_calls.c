@@ -134,6 +134,25 @@ Test(stream, lag) {
     shows(groups(), "/ab at 6 read -1 lag 0/g at 6 read 6 lag 0");
 }
 
+Test(stream, a_span_can_be_read_from_both_ends) {
+    const unsigned both = BLITZDB_STREAM_BOTH_ENDS;
+    uint64_t count;
+    make_queue(5);
+    OK(blitzdb_stream_deliver(KEY, &ann, WITH(delivery, .limit = 3), NULL, NULL, NULL));
+
+    shows(blitzdb_stream_range(KEY, WITH(span, .flags = both), note_entry, NULL, NULL),
+          "/1-0 a=1/5-0 a=1/2-0 a=1/4-0 a=1/3-0 a=1");
+    shows(blitzdb_stream_range(KEY, WITH(span, .flags = both | BLITZDB_STREAM_REVERSE, .limit = 2),
+                               note_entry, NULL, NULL),
+          "/5-0 a=1/1-0 a=1");
+    for (unsigned i = 0; i < 2; i++) {
+        shows(blitzdb_stream_list_pending(KEY, i == 0 ? &ann : &anybody, WITH(span, .flags = both),
+                                          note_pending, NULL, &count),
+              "/1 ann idle 0 times 1/3 ann idle 0 times 1/2 ann idle 0 times 1");
+        cr_assert_eq(count, 3);
+    }
+}
+
 Test(stream, a_claim_can_leave_the_fields_out) {
     make_queue(2);
     OK(blitzdb_stream_deliver(KEY, &ann, NULL, NULL, NULL, NULL));
