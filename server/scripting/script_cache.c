@@ -6,6 +6,14 @@
 /** The bytes that are charged for a script besides its text: its entry and its minimum compiled size. */
 enum { OVERHEAD_BYTES = 512 };
 
+/*
+ * A client that builds a new text for every EVAL would fill the whole cache with scripts that never run
+ * again. So a new epoch keeps only the scripts from EVAL that fit into 1/EVALUATED_SHARE of the cache, which
+ * is about what two epochs add. It keeps at least EVALUATED_KEPT of them if the cache has room. Redis keeps
+ * 500.
+ */
+enum { EPOCH_SHARE = 16, EVALUATED_SHARE = EPOCH_SHARE / 2, EVALUATED_KEPT = 1000 };
+
 struct script {
     struct bzs_node node;
     struct bzs_link age;
@@ -50,13 +58,31 @@ static void touch(struct bzs_script_cache *cache, struct script *script) {
     bzs_link_append(script->is_loaded ? &cache->loaded : &cache->evaluated, &script->age);
 }
 
+static size_t bytes_of(const struct script *script) {
+    return script->size + OVERHEAD_BYTES;
+}
+
+/** Takes a script out of the counts of the scripts from EVAL, if it is one of them. */
+static void uncount_evaluated(struct bzs_script_cache *cache, const struct script *script) {
+    if (script->is_loaded)
+        return;
+    cache->evaluated_count--;
+    cache->evaluated_bytes -= bytes_of(script);
+}
+
+static bool is_too_full(const struct bzs_script_cache *cache, size_t bytes_max) {
+    return cache->bytes > bytes_max ||
+           (cache->evaluated_count > EVALUATED_KEPT && cache->evaluated_bytes > bytes_max / EVALUATED_SHARE);
+}
+
 static void remove_oldest(struct bzs_script_cache *cache, struct bzs_link *list, size_t bytes_max) {
-    for (struct bzs_link *link = list->next; link != list && cache->bytes > bytes_max;) {
+    for (struct bzs_link *link = list->next; link != list && is_too_full(cache, bytes_max);) {
         struct script *script = BZS_LINK_OWNER(link, struct script, age);
         link = link->next;
         bzs_link_remove(&script->age);
         bzs_map_remove(&cache->texts, &script->node);
-        cache->bytes -= script->size + OVERHEAD_BYTES;
+        uncount_evaluated(cache, script);
+        cache->bytes -= bytes_of(script);
         cache->count--;
         free(script);
     }
@@ -83,14 +109,16 @@ static struct script *insert(struct bzs_script_cache *cache, const char *digest,
     memcpy(script->text, text.data, text.size);
     script->size = text.size;
     cache->count++;
-    cache->bytes += text.size + OVERHEAD_BYTES;
-    cache->added_bytes += text.size + OVERHEAD_BYTES;
+    cache->bytes += bytes_of(script);
+    cache->added_bytes += bytes_of(script);
+    cache->evaluated_count++;
+    cache->evaluated_bytes += bytes_of(script);
     return script;
 }
 
 bool bzs_script_cache_add(struct bzs_script_cache *cache, const char *digest, struct bzs_slice text,
                           bool is_loaded, size_t bytes_max) {
-    size_t epoch_bytes = bytes_max / 16;
+    size_t epoch_bytes = bytes_max / EPOCH_SHARE;
     pthread_mutex_lock(&cache->mutex);
     struct script *script = find(cache, digest);
     if (script == NULL) {
@@ -100,6 +128,8 @@ bool bzs_script_cache_add(struct bzs_script_cache *cache, const char *digest, st
             cache->evicted += begin_epoch(cache, bytes_max - epoch_bytes);
     }
     if (script != NULL) {
+        if (is_loaded)
+            uncount_evaluated(cache, script);
         script->is_loaded |= is_loaded;
         touch(cache, script);
     }

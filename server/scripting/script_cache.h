@@ -5,7 +5,7 @@
  *
  * Interpreters keep their compiled scripts until `epoch` changes. A script that is in use is therefore looked
  * up in this cache again in each epoch, and the cache tracks recent use by these lookups. Scripts from EVAL
- * are evicted before scripts from SCRIPT LOAD.
+ * are evicted before scripts from SCRIPT LOAD, and a flood of them may use only a part of the cache.
  */
 #ifndef BLITZDB_SERVER_SCRIPT_CACHE_H
 #define BLITZDB_SERVER_SCRIPT_CACHE_H
@@ -25,9 +25,10 @@ struct bzs_script_cache {
     struct bzs_hash_key key;
     pthread_mutex_t mutex; /**< The mutex guards the fields below. Atomic fields may be read without it. */
     struct bzs_map texts;
-    struct bzs_link evaluated, loaded; /**< LRU lists, with the most recently used script last. */
-    size_t added_bytes;                /**< The bytes added in this epoch. */
-    _Atomic uint64_t epoch;            /**< The epoch is never 0. */
+    struct bzs_link evaluated, loaded;       /**< LRU lists, with the most recently used script last. */
+    size_t added_bytes;                      /**< The bytes added in this epoch. */
+    size_t evaluated_count, evaluated_bytes; /**< The scripts that are not from SCRIPT LOAD. */
+    _Atomic uint64_t epoch;                  /**< The epoch is never 0. */
     _Atomic size_t count, bytes, evicted;
 };
 

@@ -215,6 +215,20 @@ def case_cache_is_bounded(_, client):
     expect_error(client.ask("EVAL", " " * 30001, 0), "script-cache-size")
 
 
+def case_a_flood_of_evals_uses_a_part_of_the_cache(_, client):
+    client.ask("CONFIG", "SET", "script-cache-size", "4mb")
+    loaded = ["return 'loaded %d'" % number for number in range(1100)]
+    for script in loaded:
+        client.ask("SCRIPT", "LOAD", script)
+    client.ask("EVAL", "return 'used'", 0)
+    flood = ["return %d" % number for number in range(3000)]
+    for script in flood:
+        client.ask("EVAL", script, 0)
+        expect(client.ask("EVALSHA", digest("return 'used'"), 0) == b"used", "what is used stays")
+    expect(all(client.ask("SCRIPT", "EXISTS", *map(digest, loaded + flood[-990:]))), "loaded and recent scripts stay")
+    expect(not any(client.ask("SCRIPT", "EXISTS", *map(digest, flood[:1400]))), "old scripts go although there is room")
+
+
 def check_overhead_is_bounded(program):
     with tempfile.TemporaryDirectory() as directory:
         with stopped_at_end(ServerProcess(program, "--dir", directory, "--script-memory-limit", "1mb")) as server:
