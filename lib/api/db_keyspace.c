@@ -150,7 +150,8 @@ blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first, unsigned seco
     if (status == BLITZDB_OK) {
         bzd_indexes_block_queries(core);
         bzd_keyspaces_apply_map(&core->store.keyspaces, &record);
-        bzd_core_choose_fast_paths(core);
+        bzd_core_choose_fast_path(core, first);
+        bzd_core_choose_fast_path(core, second);
         bzd_store_note_exchange(&core->store, first, second);
     }
     return bzd_unlock_all(db, status, position);

@@ -281,7 +281,8 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
     if (status != BLITZDB_OK)
         goto err_log;
     bzd_fast_paths_open(core->fast_paths, &core->store);
-    bzd_core_choose_fast_paths(core);
+    for (unsigned i = 0; i < core->keyspace_count; i++)
+        bzd_core_choose_fast_path(core, i);
     core->checkpoint.window_only = !core->has_log;
     core->checkpoint.logging = &core->logging;
     status = bzd_checkpoint_init(&core->checkpoint, &core->store, &core->log, core->dir,

@@ -21,10 +21,11 @@ static __attribute__((cold)) void change_map(struct bzd_core *core, const struct
         before[i] = (uint16_t)bzd_store_keyspace(&core->store, i);
     bzd_indexes_block_queries(core);
     bzd_keyspaces_apply_map(&core->store.keyspaces, record);
-    bzd_core_choose_fast_paths(core);
-    for (unsigned i = 0; i < count; i++)
+    for (unsigned i = 0; i < count; i++) {
+        bzd_core_choose_fast_path(core, i);
         if (before[i] != bzd_store_keyspace(&core->store, i))
             bzd_store_note_exchange(&core->store, i, i);
+    }
 }
 
 __attribute__((cold)) void bzd_replica_start_over(struct bzd_core *core) {

@@ -126,13 +126,13 @@ void bzd_store_write_release(struct bzd_store *store, const struct bzd_shard_set
 }
 
 void bzd_store_write_acquire_all(struct bzd_store *store) {
-    for (uint32_t i = 0; i < store->shard_count; i++)
-        bzd_rwlock_write_acquire(&store->shards[i].lock);
+    for (struct bzd_shard *shard = store->shards, *end = shard + store->shard_count; shard != end; shard++)
+        bzd_rwlock_write_acquire(&shard->lock);
 }
 
 void bzd_store_write_release_all(struct bzd_store *store) {
-    for (uint32_t i = 0; i < store->shard_count; i++)
-        bzd_rwlock_write_release(&store->shards[i].lock);
+    for (struct bzd_shard *shard = store->shards, *end = shard + store->shard_count; shard != end; shard++)
+        bzd_rwlock_write_release(&shard->lock);
 }
 
 struct bzd_parts **bzd_store_parts_link(struct bzd_store *store, uint64_t number) {
@@ -184,9 +184,9 @@ void bzd_store_expect(struct bzd_store *store, uint64_t entries) {
 }
 
 void bzd_store_note_exchange(struct bzd_store *store, unsigned first, unsigned second) {
-    for (uint32_t i = 0; i < store->shard_count; i++)
-        if (store->shards[i].watchers != NULL)
-            bzd_watchers_note_exchange(store->shards[i].watchers, first, second);
+    for (struct bzd_shard *shard = store->shards, *end = shard + store->shard_count; shard != end; shard++)
+        if (__builtin_expect(shard->watchers != NULL, 0))
+            bzd_watchers_note_exchange(shard->watchers, first, second);
 }
 
 uint64_t bzd_store_count(const struct bzd_store *store, unsigned stored_keyspace, uint64_t *expiring_out) {

@@ -14,14 +14,12 @@ const char bzd_reason_key_outside_section[] =
 const char bzd_reason_key_outside_transaction[] =
     "the transaction has not locked this key in this keyspace; name it in blitzdb_txn_begin()";
 
-void bzd_core_choose_fast_paths(struct bzd_core *core) {
-    for (unsigned selected = 0; selected < core->keyspace_count; selected++) {
-        unsigned stored = bzd_store_keyspace(&core->store, selected);
-        const struct bzd_fast_path *fast_path =
-            stored < BZD_FAST_PATHS ? &core->fast_paths->of[stored] : &bzd_fast_path_closed;
-        for (unsigned i = 0; i < BZD_DURABILITIES; i++)
-            atomic_store_explicit(&core->handles[i][selected].fast_path, fast_path, memory_order_relaxed);
-    }
+void bzd_core_choose_fast_path(struct bzd_core *core, unsigned selected) {
+    unsigned stored = bzd_store_keyspace(&core->store, selected);
+    const struct bzd_fast_path *fast_path =
+        stored < BZD_FAST_PATHS ? &core->fast_paths->of[stored] : &bzd_fast_path_closed;
+    for (unsigned i = 0; i < BZD_DURABILITIES; i++)
+        atomic_store_explicit(&core->handles[i][selected].fast_path, fast_path, memory_order_relaxed);
 }
 
 void bzd_core_free_detached(struct bzd_core *core) {

@@ -185,10 +185,10 @@ struct bzd_core {
 };
 
 /**
- * Points all handles to the fast paths of their keyspaces. The caller has locked every shard for writing, or
- * no other thread uses the database yet.
+ * Points the handles of a keyspace to its fast path. The caller has locked every shard for writing, or no
+ * other thread uses the database yet.
  */
-void bzd_core_choose_fast_paths(struct bzd_core *core);
+void bzd_core_choose_fast_path(struct bzd_core *core, unsigned selected);
 
 /**
  * Makes the database a replica or a primary. The caller has locked every shard for writing, or no other

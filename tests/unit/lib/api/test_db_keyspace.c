@@ -93,6 +93,17 @@ Test(db_keyspace, swap) {
     cr_assert_eq(blitzdb_swap_keyspaces(db, 1, 16), BLITZDB_INVALID);
 }
 
+/* The key is long enough for the fast path of a read, which both handles must change. */
+Test(db_keyspace, swap_changes_both_fast_paths) {
+    cr_assert_eq(set_text(first, "a longer key", "one"), BLITZDB_OK);
+    cr_assert_eq(set_text(second, "a longer key", "two"), BLITZDB_OK);
+
+    cr_assert_eq(blitzdb_swap_keyspaces(db, 1, 2), BLITZDB_OK);
+
+    cr_assert_str_eq(get_text(first, "a longer key"), "two");
+    cr_assert_str_eq(get_text(second, "a longer key"), "one");
+}
+
 /* A random key is one of the keyspace's, many draws find many keys, and an empty keyspace has none. */
 Test(db_keyspace, random_key) {
     bool seen[10] = {false};
