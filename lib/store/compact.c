@@ -175,9 +175,11 @@ static bool rests(struct bzd_compaction *at, const struct bzd_store *store) {
  * Moves an entry if its memory is being evacuated. If the allocation fails, the entry stays where it is and
  * the evacuation ends.
  */
-static bool move_entry(void *user, const struct bzd_spot *spot, bzd_ref ref) {
+static bool move_entry(void *user, const struct bzd_run_entry *entry) {
+    struct bzd_shard *shard = entry->spot.shard;
     (void)user;
-    return bzd_arena_is_evacuated(spot->shard->arena, ref) && bzd_shard_defrag(spot->shard, spot->hash, ref);
+    return bzd_arena_is_evacuated(shard->arena, entry->ref) &&
+           bzd_shard_defrag(shard, entry->spot.hash, entry->ref);
 }
 
 /** Empties the next few evacuated runs of entries, and returns true if none is left. */

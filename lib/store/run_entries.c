@@ -7,10 +7,7 @@ struct part {
     const struct bzd_store *store;
     const struct bzd_arena *arena;
     size_t count;
-    struct {
-        struct bzd_spot spot;
-        bzd_ref ref;
-    } entries[BZD_RUN_PART_BLOCKS];
+    struct bzd_run_entry entries[BZD_RUN_PART_BLOCKS];
 };
 
 /**
@@ -31,17 +28,12 @@ static void add_block(void *user, bzd_ref ref) {
 }
 
 /**
- * Removes the blocks that are in no table from `part`. The others stay valid, because their shards are
- * locked.
+ * Looks the blocks up in their tables. Those that are found stay valid, because their shards are locked. This
+ * is done before the first visit, so that the cache misses overlap.
  */
-static void keep_published(struct part *part) {
-    size_t kept = 0;
-    for (size_t i = 0; i < part->count; i++) {
-        const struct bzd_spot *spot = &part->entries[i].spot;
-        if (bzd_table_contains(bzd_spot_table(spot), spot->hash, part->entries[i].ref))
-            part->entries[kept++] = part->entries[i];
-    }
-    part->count = kept;
+static void read_marks(struct part *part) {
+    for (struct bzd_run_entry *entry = part->entries; entry != part->entries + part->count; entry++)
+        entry->marks = bzd_table_marks(bzd_spot_table(&entry->spot), entry->spot.hash, entry->ref);
 }
 
 void bzd_run_entries_visit(struct bzd_store *store, struct bzd_arena *arena, bzd_ref ref,
@@ -55,9 +47,9 @@ void bzd_run_entries_visit(struct bzd_store *store, struct bzd_arena *arena, bzd
     for (unsigned number = 0; goes_on; number++) {
         part.count = 0;
         goes_on = bzd_arena_visit_run(arena, ref, number, add_block, &part);
-        keep_published(&part);
+        read_marks(&part);
         size_t i = 0;
-        while (i < part.count && visit(user, &part.entries[i].spot, part.entries[i].ref))
+        while (i < part.count && (part.entries[i].marks == BZD_MARKS_ABSENT || visit(user, &part.entries[i])))
             i++;
         goes_on &= i == part.count;
     }

@@ -13,8 +13,14 @@
 
 #include "store/store.h"
 
+struct bzd_run_entry {
+    struct bzd_spot spot;
+    bzd_ref ref;
+    unsigned marks; /**< its marks in the table (table/table.h) */
+};
+
 /** Receives one entry, which it may move or remove, and returns false to end the walk. */
-typedef bool (*bzd_run_entry_fn)(void *user, const struct bzd_spot *spot, bzd_ref ref);
+typedef bool (*bzd_run_entry_fn)(void *user, const struct bzd_run_entry *entry);
 
 /** Visits the entries of the run that contains `ref` in an arena of entries. That block may have been freed,
  * and the run may be gone. The caller holds no shard's lock. */

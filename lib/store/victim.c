@@ -44,10 +44,10 @@ bool bzd_eviction_is_ordered(uint32_t eviction) {
     return policies[eviction].kind == BY_EXPIRY;
 }
 
-bool bzd_victim_is_eligible(const struct bzd_table *table, uint64_t hash, bzd_ref ref, uint32_t eviction) {
+bool bzd_victim_is_eligible(const uint8_t *block, unsigned marks, uint32_t eviction) {
     const struct policy *policy = &policies[eviction];
-    return (!policy->is_volatile || bzd_entry_expire_at(bzd_arena_at(table->arena, ref)) != 0) &&
-           (policy->kind != BY_USE || bzd_table_marks(table, hash, ref) == 0);
+    return (!policy->is_volatile || (*block & BZD_ENTRY_HAS_EXPIRY) != 0) &&
+           (policy->kind != BY_USE || marks == 0);
 }
 
 /** The state of a search for victims. */

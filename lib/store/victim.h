@@ -86,6 +86,6 @@ bool bzd_eviction_tracks_use(uint32_t eviction);
 /** Returns true if a policy ranks its candidates, so that one victim cannot stand in for another. */
 bool bzd_eviction_is_ordered(uint32_t eviction);
 /** Returns true if a search with a policy that is not ordered would take this entry on reaching it. */
-bool bzd_victim_is_eligible(const struct bzd_table *table, uint64_t hash, bzd_ref ref, uint32_t eviction);
+bool bzd_victim_is_eligible(const uint8_t *block, unsigned marks, uint32_t eviction);
 
 #endif

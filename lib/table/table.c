@@ -251,16 +251,12 @@ void bzd_table_touch(struct bzd_table *table, uint64_t hash, bzd_ref ref) {
         atomic_fetch_or_explicit(&place.node->clock, (uint8_t)bit, memory_order_relaxed);
 }
 
-bool bzd_table_contains(const struct bzd_table *table, uint64_t hash, bzd_ref ref) {
-    if (table->bucket_count == 0)
-        return false;
-    const struct bzd_bucket *bucket = bzd_bucket_at(table, bzd_table_bucket_of(table, hash));
-    return find_place(table, bucket, bzd_tag_of(hash), ref).index != NOWHERE;
-}
-
 unsigned bzd_table_marks(const struct bzd_table *table, uint64_t hash, bzd_ref ref) {
-    struct bzd_bucket *bucket = bzd_bucket_at(table, bzd_table_bucket_of(table, hash));
-    return read_place(bucket, place_of(table, bucket, bzd_tag_of(hash), ref)).marks;
+    if (table->bucket_count == 0)
+        return BZD_MARKS_ABSENT;
+    const struct bzd_bucket *bucket = bzd_bucket_at(table, bzd_table_bucket_of(table, hash));
+    const struct place place = find_place(table, bucket, bzd_tag_of(hash), ref);
+    return place.index != NOWHERE ? read_place(bucket, place).marks : BZD_MARKS_ABSENT;
 }
 
 void bzd_table_insert(struct bzd_table *table, uint64_t hash, bzd_ref ref) {

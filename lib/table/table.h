@@ -63,8 +63,6 @@ void bzd_table_deinit(struct bzd_table *table);
 
 /** Finds an entry, 0: none. */
 bzd_ref bzd_table_find(const struct bzd_table *table, uint64_t hash, struct bzd_slice key);
-/** Returns true if the table has this block under this hash. It reads no entry, so the block may be gone. */
-bool bzd_table_contains(const struct bzd_table *table, uint64_t hash, bzd_ref ref);
 /** Marks an entry as used lately: writes only if the bit is not set. Atomic beside other readers. */
 void bzd_table_touch(struct bzd_table *table, uint64_t hash, bzd_ref ref);
 
@@ -144,10 +142,14 @@ enum {
     /** Was found used in an earlier round; set and taken away by the hand only. The last two slots of a
      * bucket have no bit for it and forget it: one entry in fifteen stands there. */
     BZD_MARK_PROVEN = 2,
-    BZD_CLOCK_STOP = 4, /**< not a mark: the hand stops before this entry, which stays as it is */
+    BZD_CLOCK_STOP = 4,   /**< not a mark: the hand stops before this entry, which stays as it is */
+    BZD_MARKS_ABSENT = 8, /**< not a mark: the table does not have the entry */
 };
 
-/** The marks of an entry that is there. Atomic beside other readers. */
+/**
+ * Returns the marks of a block, or ::BZD_MARKS_ABSENT if the table does not have it under this hash. It reads
+ * no entry, so the block may be gone. It is safe beside other readers.
+ */
 unsigned bzd_table_marks(const struct bzd_table *table, uint64_t hash, bzd_ref ref);
 
 /** Sees one entry and returns the marks it has from now on, or ::BZD_CLOCK_STOP; must not change the table.

@@ -166,16 +166,15 @@ static bool defer_victim(struct hunt *hunt, const struct bzd_shard *shard, struc
  * Evicts an entry of the run that was chosen to reduce the debt, if the policy allows that. Returns false
  * when no more bytes are wanted, or if the eviction fails.
  */
-static bool pay_debt(void *user, const struct bzd_spot *spot, bzd_ref ref) {
+static bool pay_debt(void *user, const struct bzd_run_entry *entry) {
     struct hunt *hunt = user;
-    const uint8_t *block = bzd_arena_at(spot->shard->arena, ref);
-    if (bzd_entry_has_anchor(block) ||
-        !bzd_victim_is_eligible(bzd_spot_table(spot), spot->hash, ref, hunt->search.eviction))
+    const uint8_t *block = bzd_arena_at(entry->spot.shard->arena, entry->ref);
+    if (bzd_entry_has_anchor(block) || !bzd_victim_is_eligible(block, entry->marks, hunt->search.eviction))
         return true;
     const uint64_t size = bzd_arena_block_size(bzd_entry_block_size(block));
     hunt->debt_bytes -= (int64_t)size;
     hunt->wanted_bytes -= size < hunt->wanted_bytes ? size : hunt->wanted_bytes;
-    return evict_counted(hunt, spot->shard, ref, size) && hunt->wanted_bytes > 0;
+    return evict_counted(hunt, entry->spot.shard, entry->ref, size) && hunt->wanted_bytes > 0;
 }
 
 /** Searches a locked shard once, and evicts or defers the victims. */

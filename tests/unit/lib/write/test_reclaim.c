@@ -372,9 +372,8 @@ Test(reclaim, no_memory_for_the_removals_of_a_run) {
     cr_assert_eq(stats_now().keys, keys);
 }
 
-static bool count_entry(void *count, const struct bzd_spot *spot, bzd_ref ref) {
-    (void)spot;
-    (void)ref;
+static bool count_entry(void *count, const struct bzd_run_entry *entry) {
+    (void)entry;
     ++*(uint64_t *)count;
     return true;
 }
