@@ -67,8 +67,8 @@ void bzd_hll_init(struct bzd_hll *hll, size_t sparse_size_max) {
 }
 
 /**
- * Skips runs quickly towards register `limit`, several in each step. It stops one step earlier than it could.
- * Unless nothing was skipped, the result is therefore before the run that contains that register.
+ * Skips runs quickly towards register `limit`, several in each step. Unless nothing was skipped, the result
+ * is before the run that contains that register. For that, it takes the last step back if necessary.
  */
 static struct bzd_hll_position skip_runs(const uint8_t *bytes, size_t size, struct bzd_hll_position place,
                                          unsigned limit) {
@@ -80,7 +80,7 @@ static struct bzd_hll_position skip_runs(const uint8_t *bytes, size_t size, stru
         before = place;
         place = next;
     }
-    return before;
+    return place.at + 2 <= size && place.index + run_at(bytes + place.at).length <= limit ? place : before;
 }
 
 static bool runs_are_whole(const uint8_t *bytes, size_t size) {
