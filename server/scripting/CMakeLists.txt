@@ -12,7 +12,9 @@ set(sources
     readonly_proxy.c
     values.c
     sort.c
+    source_text.c
     compile.c
+    closure_cache.c
     standard/base.c
     standard/table.c
     standard/math.c

@@ -15,6 +15,7 @@
 
 #include "scripting/interpreter.h"
 #include "scripting/sandbox.h"
+#include "scripting/source_text.h"
 
 enum { NESTING_MAX = 256 }; /* Lua's parser fails before this depth. */
 enum { TOKENS_PER_COUNT = 64 };
@@ -36,17 +37,6 @@ static void replace(struct scanner *scanner, size_t size, const char *text) {
     scanner->copied = scanner->at;
 }
 
-static bool is_name_byte(char byte) {
-    return (unsigned char)((byte | ' ') - 'a') <= 'z' - 'a' || (byte >= '0' && byte <= '9') || byte == '_' ||
-           (unsigned char)byte > 127;
-}
-
-static const char *skip_name(const char *at) {
-    while (is_name_byte(*at))
-        at++;
-    return at;
-}
-
 static void scan_string(struct scanner *scanner) {
     char quote = *scanner->at++;
     while (scanner->at < scanner->end && *scanner->at != quote)
@@ -59,34 +49,6 @@ static void scan_string(struct scanner *scanner) {
     scanner->at += scanner->at < scanner->end;
 }
 
-/** Returns the size of a long bracket such as `[==[` or `]==]`, or 0 if there is none. */
-static size_t bracket_size(const char *at, char bracket) {
-    if (*at != bracket)
-        return 0;
-    size_t signs = strspn(at + 1, "=");
-    return at[1 + signs] == bracket ? signs + 2 : 0;
-}
-
-static void scan_long_string(struct scanner *scanner) {
-    size_t size = bracket_size(scanner->at, '[');
-    for (scanner->at += size; scanner->at < scanner->end; scanner->at++) {
-        if (bracket_size(scanner->at, ']') == size) {
-            scanner->at += size;
-            return;
-        }
-    }
-}
-
-static void scan_comment(struct scanner *scanner) {
-    scanner->at += 2;
-    if (bracket_size(scanner->at, '[') > 0) {
-        scan_long_string(scanner);
-        return;
-    }
-    while (scanner->at < scanner->end && *scanner->at != '\n' && *scanner->at != '\r')
-        scanner->at++;
-}
-
 /**
  * Skips a number and returns true. If the number is invalid in Lua 5.1, it pushes the number's text and
  * returns false without advancing.
@@ -95,13 +57,13 @@ static bool scan_number(struct scanner *scanner) {
     const char *read = scanner->at;
     while (isdigit((unsigned char)*read))
         read++;
-    if (is_name_byte(*read) || *read == '.') { /* The number is not a plain integer. */
+    if (bzs_source_is_name_byte(*read) || *read == '.') { /* The number is not a plain integer. */
         char *parsed = NULL;
         (void)strtod(scanner->at, &parsed);
         read = parsed;
     }
     const char *end = read;
-    while (is_name_byte(*end) || *end == '.')
+    while (bzs_source_is_name_byte(*end) || *end == '.')
         end++;
     if (end == read)
         scanner->at = end;
@@ -112,7 +74,7 @@ static bool scan_number(struct scanner *scanner) {
 
 /** Returns true if the text starts with `name(` or `name.field(`, where `name` is a global. */
 static bool calls_global(lua_State *lua, const char *name) {
-    const char *end = skip_name(name), *call = *end == '.' ? skip_name(end + 1) : end;
+    const char *end = bzs_source_skip_name(name), *call = *end == '.' ? bzs_source_skip_name(end + 1) : end;
     if (call[strspn(call, " \t")] != '(')
         return false;
     lua_rawgeti(lua, LUA_REGISTRYINDEX, BZS_LUA_GLOBALS);
@@ -125,7 +87,7 @@ static bool calls_global(lua_State *lua, const char *name) {
 
 static void scan_name(struct scanner *scanner) {
     const char *name = scanner->at;
-    scanner->at = skip_name(name);
+    scanner->at = bzs_source_skip_name(name);
     if (scanner->at - name != 6 || memcmp(name, "return", 6) != 0 || scanner->depth >= NESTING_MAX)
         return;
     scanner->at += strspn(scanner->at, " \t\r\n");
@@ -162,10 +124,10 @@ static bool scan(struct scanner *scanner) {
         else if (*at == '"' || *at == '\'')
             scan_string(scanner);
         else if (at[0] == '-' && at[1] == '-')
-            scan_comment(scanner);
-        else if (bracket_size(at, '[') > 0)
-            scan_long_string(scanner);
-        else if (!is_name_byte(*at))
+            scanner->at = bzs_source_skip_comment(at, scanner->end);
+        else if (bzs_source_bracket_size(at, '[') > 0)
+            scanner->at = bzs_source_skip_long_string(at, scanner->end);
+        else if (!bzs_source_is_name_byte(*at))
             scan_punctuation(scanner);
         else if (*at < '0' || *at > '9')
             scan_name(scanner);

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "base/words.h"
+#include "scripting/closure_cache.h"
 #include "scripting/interpreter.h"
 #include "scripting/invoke.h"
-#include "scripting/sandbox.h"
 #include "session/shared/shared.h"
 
 /** A compiled script is a Lua table with its fields at these indexes. */
@@ -75,7 +75,7 @@ static bool compile(lua_State *lua, struct bzs_call *call, struct bzs_slice text
         return false;
     lua_createtable(lua, FLAGS, 0);
     bzs_lua_limit_time(lua, COMPILE_MS_MAX, "ERR Error compiling script (new function): it takes too long");
-    if (!bzs_lua_compile(lua, text, "@user_script")) {
+    if (!bzs_lua_compile_with_closure_cache(lua, text, "@user_script")) {
         bzs_reply_error(call->reply, "ERR Error compiling script (new function): %s", lua_tostring(lua, -1));
         return false;
     }

@@ -101,6 +101,7 @@ local t = {} for n = 120, 260 do t[n - 119] = {(('x'):rep(n) .. ('1'):rep(n)):fi
 local s = ('ab'):rep(200) .. ',c,' return {s:match('(.-),'), s:match('(.*),c'), s:find('[' .. s .. ']+'), ('%q'):format(s)}
 string.gsub('a', 'a', {a = {}})
 string.find('a', ('(a?)'):rep(33))
+local function f() return nosuch end f()
 """.strip().split("\n")
 
 # Random patterns, bad ones too, in all four functions that take one.
@@ -189,3 +190,23 @@ REACHABLE = {
     "struct.": "pack size unpack",
     "table.": "concat foreach foreachi getn insert maxn remove setn sort",
 }
+
+# Each line is a script that returns ARGV[1]. A closure that is wrongly kept from an earlier run would return an old value.
+WITH_HELPERS = r"""
+local function f() return ARGV[1] end local g = function() return f() end local function h() return g() end return h()
+local a = ARGV[1] local function f() return a end return f()
+local a = ARGV[1] local function f() return a end local function g() return f() end return g()
+local call = redis.call local function f(n) return n > 0 and f(n - 1) or call('echo', ARGV[1]) end return f(3)
+local a = ARGV[1] local function f() end local function g() return f() end f = function() return a end return g()
+local a = ARGV[1] local function f() end local function g() return f() end function f() return a end return g()
+local a = ARGV[1] local function f() end local function g() return f() end f, a = function() return a end, a return g()
+local a = ARGV[1] local function f() end local function f() return a end local function g() return f() end return g()
+local a = ARGV[1] local redis = {x = function() return a end} local c = redis.x local f = function() return c() end return f()
+local a = ARGV[1] local c = redis.call and function() return a end local function f() return c() end return f()
+local a = ARGV[1] local c = redis.call; c = function() return a end local function f() return c() end return f()
+local a = ARGV[1] local f = function() end and function() return a end local function g() return f() end return g()
+local tostring = function() return tostring(ARGV[1]) end return tostring()
+local __cache, __offer = ARGV[1] local function f() end f() return __cache
+local function f() repeat if true then do end end until '\'end' return --[[ end ]] ARGV[1] .. [=[]=] end (f)() return f()
+local function f(...) return select('#', ...) end return f(...) == 0 and ARGV[1] -- end
+""".strip().split("\n")

@@ -40,6 +40,14 @@ def case_nothing_is_left_behind(_, client):
     expect(len(drawn) > 1, "the seed is forgotten")
 
 
+def case_helpers_see_the_current_run(_, client):
+    for script in script_cases.WITH_HELPERS:
+        replies = [client.ask("EVAL", script, 0, word) for word in "abc"]
+        expect(replies == [b"a", b"b", b"c"], "%s: %r" % (script, replies))
+    expect_error(client.ask("EVAL", "local function f() end f() end, function()", 0), "Error compiling")
+    expect_error(client.ask("EVAL", "local\nfunction\nf()\nend f()\nerror('x')", 0), "user_script:5: x")
+
+
 def case_clock_goes_on(_, client):
     script = "local begin = os.clock() repeat until os.clock() > begin + 0.005 return 1"
     expect(client.ask("EVAL", script, 0) == 1, "also beyond the move to another thread")
