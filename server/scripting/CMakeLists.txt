@@ -22,6 +22,7 @@ set(sources
     standard/string.c
     standard/redis.c
     globals.c
+    direct_globals.c
     invoke.c
     eval.c)
 

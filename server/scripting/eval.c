@@ -8,6 +8,7 @@
 #include "scripting/closure_cache.h"
 #include "scripting/interpreter.h"
 #include "scripting/invoke.h"
+#include "scripting/sandbox.h"
 #include "session/shared/shared.h"
 
 /** A compiled script is a Lua table with its fields at these indexes. */
@@ -79,6 +80,7 @@ static bool compile(lua_State *lua, struct bzs_call *call, struct bzs_slice text
         bzs_reply_error(call->reply, "ERR Error compiling script (new function): %s", lua_tostring(lua, -1));
         return false;
     }
+    bzs_lua_bypass_globals_proxy(lua, text);
     lua_rawseti(lua, -2, FUNCTION);
     lua_pushstring(lua, digest_out);
     lua_rawseti(lua, -2, DIGEST);

@@ -100,8 +100,9 @@ void bzs_sandbox_open(lua_State *lua) {
     protect_string_metatable(lua, globals);
     lua_pushvalue(lua, globals);
     bzs_lua_make_globals_readonly(lua);
-    lua_pushvalue(lua, -1);
-    lua_setfield(lua, globals, "_G");
+    lua_pushliteral(lua, "_G");
+    lua_pushvalue(lua, -2);
+    lua_rawset(lua, globals);
     lua_replace(lua, LUA_GLOBALSINDEX);
     lua_rawseti(lua, LUA_REGISTRYINDEX, BZS_LUA_GLOBALS);
 }

@@ -5,7 +5,7 @@
 
 /**
  * The `__newindex` of every read-only proxy. Scripts cannot access this function, so its presence also
- * identifies a table as a proxy.
+ * identifies a script's table as a proxy.
  */
 static int refuse_write(lua_State *lua) {
     return luaL_error(lua, READONLY);
@@ -32,9 +32,11 @@ void bzs_lua_make_readonly(lua_State *lua) {
 }
 
 void bzs_lua_make_globals_readonly(lua_State *lua) {
-    lua_createtable(lua, 0, 1);
+    lua_createtable(lua, 0, 2);
     lua_pushcfunction(lua, refuse_global);
     lua_setfield(lua, -2, "__index");
+    lua_pushcfunction(lua, refuse_write);
+    lua_setfield(lua, -2, "__newindex");
     lua_setmetatable(lua, -2);
     bzs_lua_make_readonly(lua);
 }

@@ -21,6 +21,13 @@ void bzs_lua_make_readonly(lua_State *lua);
 void bzs_lua_make_globals_readonly(lua_State *lua);
 
 /**
+ * Makes the real table of globals the environment of the script on top of the stack, if its source `text`
+ * cannot assign to an existing global. Reading a global is then several times faster. That table refuses new
+ * names itself, and the script cannot get hold of it, because `_G` is the proxy and getfenv() does not exist.
+ */
+void bzs_lua_bypass_globals_proxy(lua_State *lua, struct bzs_slice text);
+
+/**
  * Pushes the real table of the proxy at `index`. If that is not a proxy, it pushes nothing and returns false.
  */
 bool bzs_lua_push_proxied(lua_State *lua, int index);

@@ -210,3 +210,19 @@ local __cache, __offer = ARGV[1] local function f() end f() return __cache
 local function f() repeat if true then do end end until '\'end' return --[[ end ]] ARGV[1] .. [=[]=] end (f)() return f()
 local function f(...) return select('#', ...) end return f(...) == 0 and ARGV[1] -- end
 """.strip().split("\n")
+
+# Each line tries to change a global, which would affect the scripts of all clients.
+ASSIGNING_GLOBALS = r"""
+KEYS = 1
+ARGV, x = 1
+local x x, redis = 1, 2
+function type() end
+local function f() cjson --[[ ]] = 1 end f()
+local x = 1. redis = 1
+local x = ... redis = 1
+local x = '\'' redis = 1 x = "'"
+local x = [=[ ]] ]=] redis = 1
+_G.redis = 1
+loadstring('redis = 1')()
+unknown = 1
+""".strip().split("\n")

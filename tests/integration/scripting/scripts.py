@@ -48,6 +48,11 @@ def case_helpers_see_the_current_run(_, client):
     expect_error(client.ask("EVAL", "local\nfunction\nf()\nend f()\nerror('x')", 0), "user_script:5: x")
 
 
+def case_globals_cannot_be_assigned(_, client):
+    for script in script_cases.ASSIGNING_GLOBALS:
+        expect_error(client.ask("EVAL", script, 0), "Attempt to modify a readonly table")
+
+
 def case_clock_goes_on(_, client):
     script = "local begin = os.clock() repeat until os.clock() > begin + 0.005 return 1"
     expect(client.ask("EVAL", script, 0) == 1, "also beyond the move to another thread")
