@@ -67,11 +67,27 @@ static bool read_shebang(lua_State *lua, struct bzs_call *call, struct bzs_slice
     return found == BZS_WORDS_END || refuse(call, "ERR Invalid engine in script shebang");
 }
 
+/**
+ * Pushes the script that was compiled last, if it has this digest. Clients usually send a script with EVAL
+ * once, and then call it with EVALSHA.
+ */
+static bool push_last_compiled(lua_State *lua, const char *digest) {
+    const int top = lua_gettop(lua);
+    lua_rawgeti(lua, LUA_REGISTRYINDEX, BZS_LUA_LAST_COMPILED);
+    if (lua_istable(lua, -1))
+        lua_rawgeti(lua, -1, DIGEST);
+    const bool is_same = lua_isstring(lua, -1) && strcmp(lua_tostring(lua, -1), digest) == 0;
+    lua_settop(lua, top + is_same);
+    return is_same;
+}
+
 /** Compiles a script and pushes its table. */
 static bool compile(lua_State *lua, struct bzs_call *call, struct bzs_slice text,
                     char digest_out[BZS_DIGEST_SIZE + 1]) {
     unsigned flags = BZS_SCRIPT_UNDECLARED;
     SHA1Data((const uint8_t *)text.data, text.size, digest_out);
+    if (push_last_compiled(lua, digest_out))
+        return true;
     if (begins_with(text, "#!") && !read_shebang(lua, call, &text, &flags))
         return false;
     lua_createtable(lua, FLAGS, 0);
@@ -86,6 +102,8 @@ static bool compile(lua_State *lua, struct bzs_call *call, struct bzs_slice text
     lua_rawseti(lua, -2, DIGEST);
     lua_pushinteger(lua, (lua_Integer)flags);
     lua_rawseti(lua, -2, FLAGS);
+    lua_pushvalue(lua, -1);
+    lua_rawseti(lua, LUA_REGISTRYINDEX, BZS_LUA_LAST_COMPILED);
     return true;
 }
 
@@ -169,9 +187,6 @@ static bool find(lua_State *lua, struct bzs_call *call, enum bzs_lua_registry_ke
             lua_pushlstring(lua, name.data, name.size);
             lua_pushvalue(lua, -2);
             lua_rawset(lua, 1);
-        } else {
-            lua_pushvalue(lua, -1);
-            lua_rawseti(lua, LUA_REGISTRYINDEX, BZS_LUA_SEEN_ONCE);
         }
     }
     lua_rawgeti(lua, -1, DIGEST);

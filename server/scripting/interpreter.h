@@ -25,8 +25,9 @@ enum bzs_lua_registry_key {
     BZS_LUA_GLOBALS = -1,   /**< The real table of globals, which scripts see through a proxy. */
     BZS_LUA_BY_DIGEST = -2, /**< The compiled scripts, keyed by digest. */
     BZS_LUA_BY_TEXT = -3,   /**< The compiled scripts, keyed by text. */
-    /** The last script that is in neither table. An error reply needs its digest after the stack is gone. */
-    BZS_LUA_SEEN_ONCE = -4,
+    /** The script that was compiled last. It may be in neither table, but an error reply needs its digest
+       after the stack is gone. */
+    BZS_LUA_LAST_COMPILED = -4,
 };
 
 /** The state that lasts for one use of an interpreter. */

@@ -48,6 +48,17 @@ def case_helpers_see_the_current_run(_, client):
     expect_error(client.ask("EVAL", "local\nfunction\nf()\nend f()\nerror('x')", 0), "user_script:5: x")
 
 
+def case_helpers_are_created_once(_, client):
+    """The second run also shows that EVALSHA uses the script that EVAL has just compiled."""
+    script = """local before = collectgarbage('count')
+    local call = redis.call
+    local function f(n) return n > 0 and f(n - 1) or call('ping') end
+    local g = function() return f(1) end
+    return (collectgarbage('count') - before) * 1024"""
+    expect(client.ask("EVAL", script, 0) > 0, "the first run creates the closures")
+    expect(client.ask("EVALSHA", digest(script), 0) == 0, "the second run allocates nothing")
+
+
 def case_globals_cannot_be_assigned(_, client):
     for script in script_cases.ASSIGNING_GLOBALS:
         expect_error(client.ask("EVAL", script, 0), "Attempt to modify a readonly table")
