@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/decimal.h"
 #include "scripting/interpreter.h"
 #include "scripting/number_text.h"
 
@@ -94,27 +93,42 @@ static const char *push_counted(lua_State *lua, char kind, int64_t count, const 
     return at;
 }
 
-static const char *push_reply(lua_State *lua, const char *at) {
-    char kind = *at;
-    struct bzs_slice line = {at + 1, 0};
-    while (line.data[line.size] != '\r')
-        line.size++;
-    const char *next = line.data + line.size + 2;
-    int64_t count = 0;
+/** Reads an integer and its line end. The server has written them, so they need no checks. */
+static const char *read_integer(const char *at, int64_t *number_out) {
+    const bool is_negative = *at == '-';
+    uint64_t magnitude = 0;
+    for (at += is_negative; *at != '\r'; at++)
+        magnitude = magnitude * 10 + (uint64_t)(*at - '0');
+    *number_out = (int64_t)(is_negative ? 0 - magnitude : magnitude);
+    return at + 2;
+}
+
+/** Pushes a reply that consists of one line of text. */
+static const char *push_line(lua_State *lua, char kind, const char *at) {
+    size_t size = 0;
+    while (at[size] != '\r')
+        size++;
     if (kind == '+' || kind == '-' || kind == '(') {
-        lua_pushlstring(lua, line.data, line.size);
+        lua_pushlstring(lua, at, size);
         bzs_lua_wrap(lua, kind == '+' ? "ok" : kind == '-' ? "err" : "big_number");
     } else if (kind == ',') {
-        lua_pushnumber(lua, strtod(line.data, NULL));
+        lua_pushnumber(lua, strtod(at, NULL));
         bzs_lua_wrap(lua, "double");
     } else if (kind == '#') {
-        lua_pushboolean(lua, line.data[0] == 't');
-    } else if (bzs_parse_integer(line, &count)) {
-        return push_counted(lua, kind, count, next);
+        lua_pushboolean(lua, at[0] == 't');
     } else {
         lua_pushnil(lua);
     }
-    return next;
+    return at + size + 2;
+}
+
+static const char *push_reply(lua_State *lua, const char *at) {
+    const char kind = *at++;
+    int64_t count = 0;
+    if (kind != '$' && kind != ':' && kind != '*' && kind != '%' && kind != '~' && kind != '=' && kind != '>')
+        return push_line(lua, kind, at);
+    at = read_integer(at, &count);
+    return push_counted(lua, kind, count, at);
 }
 
 void bzs_lua_push_reply(lua_State *lua, struct bzs_slice reply_bytes) {
@@ -223,6 +237,8 @@ static void write_array(struct writer *writer, int table) {
  */
 static bool may_have_names(lua_State *lua, int table) {
     enum { PROBES_MAX = 8 };
+    if (lua_objlen(lua, table) > PROBES_MAX)
+        return true;
     lua_pushnil(lua);
     for (int i = 0; lua_next(lua, table) != 0; i++) {
         if (i == PROBES_MAX || lua_type(lua, -2) != LUA_TNUMBER)
@@ -276,7 +292,9 @@ static void write_boolean(struct writer *writer, bool value) {
 static void write_and_pop(struct writer *writer) {
     lua_State *lua = writer->lua;
     int type = lua_type(lua, -1);
-    struct bzs_slice text = type == LUA_TSTRING ? bzs_lua_check_text(lua, -1) : (struct bzs_slice){"", 0};
+    struct bzs_slice text = {"", 0};
+    if (type == LUA_TSTRING)
+        text.data = lua_tolstring(lua, -1, &text.size);
     bzs_lua_count_work(lua, VALUE_WORK + text.size / 64);
     if (writer->reply->failed || bzs_reply_stream_end(writer->reply) > writer->end_max)
         luaL_error(lua, "The reply is larger than script-memory-limit");
