@@ -1,5 +1,6 @@
 #include "catalog/declaration.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static const struct {
@@ -46,6 +47,13 @@ static unsigned categories_of(const struct bzs_command *command) {
            ((flags & BZS_PUBSUB) != 0 ? BZS_AT_PUBSUB : 0);
 }
 
+static bool has_one_key(const struct bzs_command *command) {
+    const struct bzs_key_spec *keys = command->keys;
+    return (command->flags & (BZS_WRITE | BZS_READONLY)) != 0 && (command->flags & BZS_MOVABLE_KEYS) == 0 &&
+           (command->traits & BZS_MORE_KEYS) == 0 && (keys->flags & BZS_NOT_KEY) == 0 && keys->first == 1 &&
+           keys->last == 0 && keys->adjust == NULL && keys[1].flags == 0 && abs(command->arity) > 1;
+}
+
 void bzs_declaration_complete(struct bzs_command *command, const struct bzs_command *parent) {
     bool has_many_keys = false;
     for (size_t i = 0; i < BZS_KEY_SPECS_MAX; i++) {
@@ -68,6 +76,7 @@ void bzs_declaration_complete(struct bzs_command *command, const struct bzs_comm
         command->traits &= ~(unsigned)BZS_QUICK;
     if (command->family == BZS_FAMILY_SEARCH)
         command->traits |= BZS_ON_INDEX;
+    command->has_one_key = has_one_key(command);
     command->categories = categories_of(command);
 }
 

@@ -268,6 +268,8 @@ struct bzs_command {
      * the flags are always added.
      */
     unsigned categories;
+    /** Argument 1 is the only key that the command reads or writes. This is derived from the other fields. */
+    bool has_one_key;
     struct bzs_key_spec keys[BZS_KEY_SPECS_MAX];
     const struct bzs_command *subcommands; /**< A table that ends with a nameless row, or NULL. */
     enum bzs_channel_arguments channels;

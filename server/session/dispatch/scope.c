@@ -23,8 +23,8 @@ static bool grow(struct bzs_scope *scope) {
     return true;
 }
 
-static inline void add(struct bzs_scope *scope, const struct bzs_command *command,
-                       const struct bzs_slice *argv, size_t argc, unsigned keyspace) {
+static void add_declared(struct bzs_scope *scope, const struct bzs_command *command,
+                         const struct bzs_slice *argv, size_t argc, unsigned keyspace) {
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
     bool is_script = (command->traits & BZS_RUNS_SCRIPT) != 0;
     if ((command->flags & (BZS_WRITE | BZS_READONLY)) == 0 &&
@@ -38,6 +38,14 @@ static inline void add(struct bzs_scope *scope, const struct bzs_command *comman
                 scope->keys[scope->count++] = (blitzdb_key){argv[key].data, argv[key].size, keyspace};
             else
                 scope->whole = true;
+}
+
+static inline void add(struct bzs_scope *scope, const struct bzs_command *command,
+                       const struct bzs_slice *argv, size_t argc, unsigned keyspace) {
+    if (command->has_one_key && scope->count < scope->capacity)
+        scope->keys[scope->count++] = (blitzdb_key){argv[1].data, argv[1].size, keyspace};
+    else
+        add_declared(scope, command, argv, argc, keyspace);
 }
 
 void bzs_scope_of_call(struct bzs_scope *scope, const struct bzs_call *call) {

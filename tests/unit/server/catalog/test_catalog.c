@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "catalog/catalog.h"
+#include "catalog/key_search.h"
 #include "catalog/lookup.h"
 #include "commands/families.h"
 
@@ -39,4 +40,23 @@ Test(catalog, category_has_subcommands) {
 
     cr_assert_not_null(memmem(reply.data, reply.size, "client|id", strlen("client|id")));
     bzs_reply_deinit(&reply);
+}
+
+/* The shortcut for commands with one key agrees with the general search, whatever the number of arguments. */
+Test(catalog, one_key_is_what_the_search_finds) {
+    enum { ARGUMENTS_MAX = 12 };
+    struct bzs_catalog_walk walk = {0};
+    struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
+    struct bzs_slice argv[ARGUMENTS_MAX];
+    for (size_t i = 0; i < ARGUMENTS_MAX; i++)
+        argv[i] = bzs_slice_of("2");
+    for (const struct bzs_command *command; (command = bzs_catalog_next(&walk)) != NULL;)
+        for (size_t argc = 1; command->has_one_key && argc <= ARGUMENTS_MAX; argc++) {
+            if (!bzs_command_fits_arity(command, argc))
+                continue;
+            cr_assert_eq(bzs_keys_find(command, argv, argc, ranges), 1, "%s", command->name);
+            cr_assert(ranges->first == 1 && ranges->last == 1, "%s", command->name);
+            cr_assert_eq(command->traits & BZS_MORE_KEYS, 0, "%s", command->name);
+        }
+    cr_assert(bzs_command_find(bzs_slice_of("hset"))->has_one_key);
 }
