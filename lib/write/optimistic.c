@@ -50,19 +50,18 @@ static bool is_same_key(const struct bzd_tracked_key *tracked, const struct bzd_
            bzd_slice_equal(tracked->key, key);
 }
 
-static bool has_hash_table(const struct bzd_optimistic *optimistic) {
-    return optimistic->blocks != NULL;
-}
-
 static struct bzd_tracked_key *find(const struct bzd_optimistic *optimistic, const struct bzd_spot *spot,
                                     struct bzd_slice key) {
-    const bool is_hashed = has_hash_table(optimistic);
-    struct bzd_tracked_key *tracked =
-        is_hashed ? (struct bzd_tracked_key *)bzd_watchers_chain(optimistic->names, spot->hash)
-                  : optimistic->keys;
-    while (tracked != NULL && !is_same_key(tracked, spot, key))
-        tracked = is_hashed ? (struct bzd_tracked_key *)tracked->name.next : tracked->next;
-    return tracked;
+    struct bzd_watch *name = optimistic->first_names[spot->hash % BZD_OPTIMISTIC_BUCKETS];
+    struct bzd_watch *later_names = bzd_watchers_chain(optimistic->names, spot->hash);
+    for (;; name = name->next) {
+        if (name == NULL) {
+            name = later_names;
+            later_names = NULL;
+        }
+        if (name == NULL || is_same_key((struct bzd_tracked_key *)name, spot, key))
+            return (struct bzd_tracked_key *)name;
+    }
 }
 
 /** Memory for tracked keys, which are all freed together at the end of the transaction. */
@@ -73,14 +72,9 @@ struct bzd_key_block {
 
 /**
  * Allocates a block, and returns its first `size` bytes for one key, or NULL. The rest of the block becomes
- * the `room` for later keys. Before the first block, the existing keys are added to the hash table.
+ * the `room` for later keys.
  */
 static void *add_block(struct bzd_optimistic *optimistic, const blitzdb_env *env, size_t size) {
-    for (struct bzd_tracked_key *tracked = optimistic->keys; !has_hash_table(optimistic) && tracked != NULL;
-         tracked = tracked->next)
-        if (tracked->name.link == NULL &&
-            bzd_watchers_add(&optimistic->names, env, &tracked->name) != BLITZDB_OK)
-            return NULL;
     struct bzd_key_block *block = bzd_alloc(env, sizeof *block + size + BZD_OPTIMISTIC_ROOM_BYTES);
     if (block == NULL)
         return NULL;
@@ -102,8 +96,11 @@ static struct bzd_tracked_key *create(struct bzd_optimistic *optimistic, const b
     else if ((tracked = add_block(optimistic, env, size)) == NULL)
         return NULL;
     bzd_tracked_key_init(tracked, env, spot, key);
-    if (has_hash_table(optimistic) && bzd_watchers_add(&optimistic->names, env, &tracked->name) != BLITZDB_OK)
-        return NULL;
+    if (optimistic->blocks != NULL)
+        return bzd_watchers_add(&optimistic->names, env, &tracked->name) == BLITZDB_OK ? tracked : NULL;
+    struct bzd_watch **bucket = &optimistic->first_names[spot->hash % BZD_OPTIMISTIC_BUCKETS];
+    tracked->name.next = *bucket;
+    *bucket = &tracked->name;
     return tracked;
 }
 
@@ -111,11 +108,9 @@ static struct bzd_tracked_key *create(struct bzd_optimistic *optimistic, const b
 static struct bzd_tracked_key *find_or_add(struct bzd_section *section, const struct bzd_spot *spot,
                                            struct bzd_slice key) {
     struct bzd_optimistic *optimistic = section->optimistic;
-    const uint64_t bit = UINT64_C(1) << spot->hash % 64;
-    struct bzd_tracked_key *tracked = (optimistic->hash_bits & bit) != 0 ? find(optimistic, spot, key) : NULL;
+    struct bzd_tracked_key *tracked = find(optimistic, spot, key);
     if (tracked != NULL)
         return tracked;
-    optimistic->hash_bits |= bit;
     tracked = create(optimistic, &section->core->env, spot, key);
     if (tracked == NULL)
         return NULL;
@@ -332,19 +327,15 @@ static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *
     }
 }
 
-/**
- * Returns true if the key is one of the last few that the transaction used. Most calls use such a key, which
- * then need not be hashed.
- */
-static bool is_recent_key(const struct bzd_section *section, const blitzdb_key *key) {
+/** Returns true if adding the key would change nothing. Most calls of a transaction use such a key. */
+static bool is_in_use(const struct bzd_section *section, const blitzdb_key *key) {
     const struct bzd_optimistic *optimistic = section->optimistic;
-    enum { LAST_KEYS = 4 };
-    const struct bzd_tracked_key *tracked =
-        optimistic->due_ms > optimistic->resumed_ms ? optimistic->in_use : NULL;
-    for (unsigned i = 0; i < LAST_KEYS && tracked != NULL; i++, tracked = tracked->next_in_use)
-        if (bzd_slice_equal(tracked->key, bzd_slice_of(key->data, key->size)))
-            return tracked->spot.keyspace == bzd_store_keyspace(&section->core->store, key->keyspace);
-    return false;
+    if (optimistic->in_use == NULL || optimistic->due_ms <= optimistic->resumed_ms)
+        return false;
+    const struct bzd_slice bytes = bzd_slice_of(key->data, key->size);
+    const struct bzd_spot spot = spot_of(section, key);
+    const struct bzd_tracked_key *tracked = find(optimistic, &spot, bytes);
+    return tracked != NULL && tracked->is_in_use;
 }
 
 /** Returns true if one of the keys may have a unique field, whose allowed values depend on all other keys. */
@@ -359,7 +350,7 @@ static bool needs_all_shards(const struct bzd_section *section, const blitzdb_ke
 
 blitzdb_status bzd_optimistic_add_keys(struct bzd_section *section, const blitzdb_key *keys, size_t count) {
     struct bzd_optimistic *optimistic = section->optimistic;
-    if (keys != NULL && (count == 0 || (count == 1 && is_recent_key(section, keys))))
+    if (keys != NULL && (count == 0 || (count == 1 && is_in_use(section, keys))))
         return BLITZDB_OK;
     struct bzd_spot spots[SPOTS_KEPT];
     blitzdb_status status = lock_keys(section, keys, count, spots);

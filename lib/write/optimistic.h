@@ -24,20 +24,17 @@ struct bzd_parts_log;
 
 /** The bytes for tracked keys that are allocated together with a transaction. */
 enum { BZD_OPTIMISTIC_ROOM_BYTES = 6144 };
+enum { BZD_OPTIMISTIC_BUCKETS = 32 };
 
 struct bzd_optimistic {
     struct bzd_tracked_key *keys;   /**< all keys that the transaction has added */
     struct bzd_tracked_key *in_use; /**< the keys that the transaction has used since the last pause */
-    /**
-     * A hash table of the transaction's keys. It is used only if there are `blocks`; until then, `keys` is
-     * searched.
-     */
+    /** A hash table of the keys that are in `blocks`. */
     struct bzd_watchers *names;
     /** The blocks for the keys that do not fit into the first ::BZD_OPTIMISTIC_ROOM_BYTES. */
     struct bzd_key_block *blocks;
     uint8_t *room; /**< the current block of ::BZD_OPTIMISTIC_ROOM_BYTES, for the next keys */
     size_t room_used;
-    uint64_t hash_bits; /**< a Bloom filter of the keys; each sets bit (hash mod 64) */
     /** The transaction may wait for shards from this index on without breaking the lock order. */
     uint32_t locked_end;
     bool is_working;
@@ -60,6 +57,8 @@ struct bzd_optimistic {
     uint64_t map_version, window, writes;
     uint32_t unique_indexes_made;
     struct bzd_shard_set shards; /**< the shards of all keys of the transaction */
+    /** A hash table of the keys that fit into the first ::BZD_OPTIMISTIC_ROOM_BYTES. */
+    struct bzd_watch *first_names[BZD_OPTIMISTIC_BUCKETS];
 };
 
 /** Implements blitzdb_section_add_keys(). A zeroed structure with `due_ms` and `room` set is paused and has
