@@ -101,14 +101,25 @@ static void follow_server(struct bzs_loop *loop) {
     }
 }
 
-/** Runs the commands that were left from the previous iteration, and then handles the new events. */
-static void run_ready(struct bzs_loop *loop, const struct epoll_event *events, int count) {
+/** Answers the calls to this worker, and runs the connections that can continue without new input. */
+static void run_runnable(struct bzs_loop *loop) {
+    bzs_delivery_answer_calls(loop);
     while (!bzs_link_is_alone(&loop->runnable))
         /* This moves the connection to `active`. */
         bzs_receive_run_buffered(loop, first_of(&loop->runnable));
+}
+
+/**
+ * Runs the commands that were left from the previous iteration, and then handles the new events. The blocked
+ * clients that those commands have served get their replies in the same iteration.
+ */
+static void run_ready(struct bzs_loop *loop, const struct epoll_event *events, int count) {
+    run_runnable(loop);
     for (int i = 0; i < count; i++)
         handle(loop, &events[i]);
     bzs_receive_flush(loop);
+    if ((atomic_load_explicit(&loop->worker.events, memory_order_relaxed) & BZS_WORKER_BACKGROUND) != 0)
+        run_runnable(loop);
     bzs_forwarding_serve(loop);
 }
 
@@ -139,7 +150,6 @@ static void iterate(struct bzs_loop *loop) {
     if (atomic_load_explicit(&server->settings_epoch, memory_order_relaxed) != loop->settings_seen)
         follow_server(loop);
     bzs_broadcast_begin(); /* finish() ends the batch before it sends the replies */
-    bzs_delivery_answer_calls(loop);
     run_ready(loop, events, count);
     bzs_tracking_evict(&server->hub, TRACKING_EVICTIONS_MAX);
     bzs_sweep(loop);

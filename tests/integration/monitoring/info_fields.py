@@ -168,6 +168,19 @@ def event_loops(server, client):
     expect(cycles >= 1 and min(total_us, commands_us) >= 10000, "%d cycles, %d us, %d us" % (cycles, total_us, commands_us))
 
 
+def serving_takes_one_cycle(server):
+    """A blocked client gets its reply in the iteration that has run the push. A timer may add an iteration now and then."""
+    client, blocked, cycles = Client(server), Client(server), []
+    for _ in range(10):
+        blocked.connection.sendall(encode("BLPOP", "list", 0))
+        await_fields(client, blocked_clients=1)
+        client.connection.sendall(encode("INFO", "stats") + encode("RPUSH", "list", "x"))
+        before = int(re.search(rb"eventloop_cycles:(\d+)", client.read())[1])
+        same((client.read(), blocked.read()), (1, [b"list", b"x"]))
+        cycles.append(int(client.info("stats")["eventloop_cycles"]) - before)
+    expect(min(cycles) == 1, "only the second INFO needs another cycle: %r" % cycles)
+
+
 def processed_commands(server, client):
     """A command counts once when it runs, and not when it is queued or rejected."""
     for lines, count in (("MULTI|SET a 1|GET a|EXEC", 4), ("MULTI|GET a|DISCARD", 2), ("NOSUCH|GET", 0),
@@ -196,6 +209,8 @@ def main():
     if not options.without_memory:
         with stopped_at_end(ServerProcess(options.server, "--threads", "1")) as server:
             freed_memory(server)
+    with stopped_at_end(ServerProcess(options.server, "--threads", "1")) as server:
+        serving_takes_one_cycle(server)
     cases = [listeners, clients, many_clients, average_ttl, subexpiry, expired_subkeys, lazy_freeing, disconnections, event_loops,
              processed_commands, reset]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --threads 2 --enable-debug-command yes".split())) as server:
