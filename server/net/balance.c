@@ -75,6 +75,7 @@ static struct bzs_activity end_window(struct bzs_loop *loop) {
     balance->busy_ns = busy_ns;
     balance->commands = commands;
     balance->switches = 0;
+    loop->worker.hot_key.lead_ns = 0;
     balance->window_begin_ms = loop->iteration_ms;
     return window;
 }
@@ -93,17 +94,26 @@ static void judge_spreading(struct bzs_loop *loop, struct bzs_activity window) {
             verdict == BZS_SPREAD_IS_SLOWER ? loop->iteration_ms + TRIAL_INTERVAL_MS : 0;
 }
 
+/**
+ * Returns true if the load of one thread calls for more threads. Scripts on one key would only wait for each
+ * other there, so half of their time is left out. A saturated thread with much other work still qualifies.
+ */
+static bool needs_more_threads(struct bzs_activity window, uint64_t hot_key_ns) {
+    window.busy_ns -= hot_key_ns / 2 < window.busy_ns ? hot_key_ns / 2 : window.busy_ns;
+    return bzs_activity_load(window) >= SPREADING_LOAD;
+}
+
 void bzs_balance_begin_iteration(struct bzs_loop *loop) {
     struct bzs_acceptor *acceptor = loop->acceptor;
     const int64_t now_ms = loop->iteration_ms;
     if (acceptor->balances && now_ms - loop->balance.window_begin_ms >= WINDOW_MS) {
         const bool has_several_clients = loop->balance.switches > 1; /* One client cannot use two threads. */
+        const uint64_t hot_key_ns = loop->worker.hot_key.lead_ns;
         const struct bzs_activity window = end_window(loop);
-        const uint64_t load = bzs_activity_load(window);
         if (loop == acceptor->loops)
             judge_spreading(loop, window);
-        if (should_gather(acceptor, now_ms) ? has_several_clients && load >= SPREADING_LOAD
-                                            : load >= LIGHT_LOAD)
+        if (should_gather(acceptor, now_ms) ? has_several_clients && needs_more_threads(window, hot_key_ns)
+                                            : bzs_activity_load(window) >= LIGHT_LOAD)
             spread_until(acceptor, now_ms + GATHERING_DELAY_MS);
     }
     loop->balance.gathers = should_gather(acceptor, now_ms) &&

@@ -111,6 +111,16 @@ bool bzs_execution_offload(struct bzs_call *call) {
     return offload(&(struct bzs_execution){.call = call, .queue = is_exec ? call->session->multi : NULL});
 }
 
+/** Adds the time for which a script has held its locks to the first key that it has declared. */
+static void note_hot_key(const struct bzs_execution *execution) {
+    enum { KEY_COUNT = 2, FIRST_KEY };
+    const struct bzs_call *call = execution->call;
+    if ((call->command->traits & BZS_RUNS_SCRIPT) != 0 && call->argc > FIRST_KEY &&
+        !bzs_slice_equals(call->argv[KEY_COUNT], bzs_slice_of("0")))
+        bzs_hot_key_add(&call->session->worker->hot_key, call->argv[FIRST_KEY],
+                        (uint64_t)(execution->run.now_ns - execution->run.begin_ns));
+}
+
 void bzs_execution_dispatch(struct bzs_call *call) {
     struct bzs_session *session = call->session;
     struct bzs_execution execution = {
@@ -124,5 +134,6 @@ void bzs_execution_dispatch(struct bzs_call *call) {
             return;
         execution.may_offload = false;
     }
+    note_hot_key(&execution);
     bzs_account_book_tally(session, &execution.buffers->tally);
 }

@@ -22,6 +22,7 @@
 #include "base/map.h"
 #include "protocol/reply.h"
 #include "pubsub/mailbox.h"
+#include "session/shared/hot_key.h"
 #include "settings/config.h"
 #include "telemetry/counters.h"
 
@@ -113,6 +114,7 @@ struct bzs_worker {
     bool has_wakeups;                       /**< Other workers must be woken at the end of this iteration. */
     uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< one bit for each worker that must be woken */
     struct bzs_script_buffers script_buffers;
+    struct bzs_hot_key hot_key; /**< The owner resets this when it measures the load. */
     struct bzs_role_epoch role_epoch;
 
     /* The worker's thread writes the counters and any thread reads them. They have their own cache lines. */

@@ -68,6 +68,28 @@ Test(balance, spreads_again_soon_if_the_commands_became_heavier_during_the_trial
     cr_assert_leq(serve(200, (struct workload){100, 10}, (struct workload){200, 18}), 3);
 }
 
+/** Serves one window in which scripts on these keys take 10 ms each, and returns true if it ends gathered. */
+static bool stays_gathered_with_scripts(unsigned load, const char *keys) {
+    for (; *keys != '\0'; keys++)
+        bzs_hot_key_add(&loops->worker.hot_key, (struct bzs_slice){keys, 1}, 10000000);
+    (void)serve(1, (struct workload){load, 1000}, parallel);
+    return loops->balance.gathers;
+}
+
+Test(balance, stays_gathered_only_while_scripts_on_one_key_are_most_of_the_load) {
+    cr_assert(stays_gathered_with_scripts(100, "aaaaaaa"));
+    cr_assert(stays_gathered_with_scripts(85, "abbbbbb"));
+    cr_assert_not(stays_gathered_with_scripts(85, ""));
+}
+
+Test(balance, spreads_scripts_on_several_keys) {
+    cr_assert_not(stays_gathered_with_scripts(85, "aaabbbcc"));
+}
+
+Test(balance, spreads_a_saturated_thread_that_has_much_work_besides_one_key) {
+    cr_assert_not(stays_gathered_with_scripts(100, "aaaaa"));
+}
+
 static void stall(void) {
     loops->iteration_ms += 60;
     bzs_balance_end_iteration(loops, loops->iteration_ms);

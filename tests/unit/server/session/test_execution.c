@@ -152,3 +152,34 @@ Test(execution, makes_progress_between_expensive_pauses) {
     end_talk(&talk);
     close_worker();
 }
+
+/* ---- The hot key ---- */
+
+static void run_one_second_script(struct bzs_call *call) {
+    struct bzs_execution *execution = bzs_execution_begin(call, 0);
+    cr_assert_not_null(execution);
+    delay_s++;
+    cr_assert_eq(bzs_execution_tick(execution), BZS_SCRIPT_CONTINUE);
+    bzs_reply_null(call->reply);
+}
+
+/* Argument 3 is a key only if the script declares keys. */
+Test(execution, adds_its_time_to_the_first_declared_key) {
+    static const struct bzs_command family[] = {
+        {.name = "second", .handler = run_one_second_script, .arity = -3, .traits = BZS_RUNS_SCRIPT},
+        {.name = NULL}};
+    struct talk talk;
+    bzs_families_declare();
+    cr_assert(bzs_command_add_table(family));
+    open_worker();
+    begin_talk(&talk);
+
+    ask(&talk, "SECOND script 0 argument");
+    cr_assert_eq(worker.hot_key.lead_ns, 0);
+    ask(&talk, "SECOND script 1 key");
+    ask(&talk, "SECOND script 2 key other");
+    cr_assert_geq(worker.hot_key.lead_ns, 2000000000);
+
+    end_talk(&talk);
+    close_worker();
+}
