@@ -3,10 +3,10 @@
 
     pgo_training.py SERVER [--waves N]
 
-The work consists of the workloads of the sweep, with and without the WAL, a snapshot and a restart, and small commands
-in a Raft group. All servers use temporary folders, listen on loopback only, and get no BLITZDB_ variables. They are
-stopped gracefully, because a process writes its profile when it exits. The compiler treats the functions that never run
-here as if there were no profile.
+The work consists of the workloads of the sweep and of job queues, with and without the WAL, a snapshot and a restart, and
+small commands in a Raft group. All servers use temporary folders, listen on loopback only, and get no BLITZDB_ variables.
+They are stopped gracefully, because a process writes its profile when it exits. The compiler treats the functions that
+never run here as if there were no profile.
 """
 
 import argparse
@@ -21,6 +21,7 @@ from typing import Any, Iterable, Iterator
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).resolve().parent.parent / "integration/support"))
 from group_process import Group, Member  # noqa: E402
+from pgo_job_queue import job_queues  # noqa: E402
 from server_process import ServerProcess, stopped_at_end  # noqa: E402
 from sweep import contest  # noqa: E402
 from sweep.model import Workload  # noqa: E402
@@ -62,6 +63,7 @@ def play(server: Any, workloads: Iterable[Workload], waves: int) -> None:
 def train_single_server(program: str, waves: int, *settings: str) -> None:
     with stopped_at_end(SingleServer(program, "--bind", "127.0.0.1", *settings)) as server:
         play(server, (workload for workload in WORKLOADS if workload.family != "cluster"), waves)
+        play(server, job_queues(), waves)
 
 
 def train_restart(program: str) -> None:
