@@ -152,15 +152,20 @@ blitzdb_status blitzdb_batch_set(blitzdb_batch *batch, const void *key, size_t k
     return add(batch, &operation, bzd_slice_of(key, key_size), bzd_slice_of(value, value_size));
 }
 
-blitzdb_status blitzdb_batch_del(blitzdb_batch *batch, const void *key, size_t key_size) {
-    struct operation operation = {.kind = OPERATION_DEL};
+/** Appends an operation that has a key and at most a number. */
+static blitzdb_status add_keyed(blitzdb_batch *batch, const void *key, size_t key_size, int64_t number,
+                                enum operation_kind kind) {
+    struct operation operation = {.kind = kind, .number = number};
     return add(batch, &operation, bzd_slice_of(key, key_size), bzd_slice_of(NULL, 0));
+}
+
+blitzdb_status blitzdb_batch_del(blitzdb_batch *batch, const void *key, size_t key_size) {
+    return add_keyed(batch, key, key_size, 0, OPERATION_DEL);
 }
 
 blitzdb_status blitzdb_batch_increment(blitzdb_batch *batch, const void *key, size_t key_size,
                                        int64_t delta) {
-    struct operation operation = {.kind = OPERATION_INCREMENT, .number = delta};
-    return add(batch, &operation, bzd_slice_of(key, key_size), bzd_slice_of(NULL, 0));
+    return add_keyed(batch, key, key_size, delta, OPERATION_INCREMENT);
 }
 
 blitzdb_status blitzdb_batch_append(blitzdb_batch *batch, const void *key, size_t key_size, const void *data,
@@ -179,20 +184,17 @@ blitzdb_status blitzdb_batch_set_range(blitzdb_batch *batch, const void *key, si
 
 blitzdb_status blitzdb_batch_expire_at(blitzdb_batch *batch, const void *key, size_t key_size,
                                        int64_t expire_at_ms) {
-    struct operation operation = {.kind = OPERATION_EXPIRE_AT, .number = expire_at_ms};
     if (expire_at_ms > BLITZDB_EXPIRE_MAX_MS)
         return BLITZDB_OUT_OF_RANGE;
-    return add(batch, &operation, bzd_slice_of(key, key_size), bzd_slice_of(NULL, 0));
+    return add_keyed(batch, key, key_size, expire_at_ms, OPERATION_EXPIRE_AT);
 }
 
 blitzdb_status blitzdb_batch_check_present(blitzdb_batch *batch, const void *key, size_t key_size) {
-    struct operation operation = {.kind = OPERATION_CHECK_PRESENT};
-    return add(batch, &operation, bzd_slice_of(key, key_size), bzd_slice_of(NULL, 0));
+    return add_keyed(batch, key, key_size, 0, OPERATION_CHECK_PRESENT);
 }
 
 blitzdb_status blitzdb_batch_check_absent(blitzdb_batch *batch, const void *key, size_t key_size) {
-    struct operation operation = {.kind = OPERATION_CHECK_ABSENT};
-    return add(batch, &operation, bzd_slice_of(key, key_size), bzd_slice_of(NULL, 0));
+    return add_keyed(batch, key, key_size, 0, OPERATION_CHECK_ABSENT);
 }
 
 /**
