@@ -187,33 +187,34 @@ static size_t probe_some(struct reading_many *many, size_t begin) {
     return end;
 }
 
-/** Whether an entry is past its expiry at the moment of the call. */
-static bool is_expired_by_now(struct reading_many *many, size_t i, const uint8_t *block) {
+/** Returns the time of the call. The clock is read only once, and only if a key may expire. */
+static int64_t now_ms_of(struct reading_many *many) {
     if (many->now_ms == 0)
         many->now_ms = bzd_clock_ms(many->db);
-    if (!bzd_shard_has_expired(shard_of(many, i), block, many->now_ms))
-        return false;
-    bzd_core_report_expired(many->core, shard_of(many, i), many->keyspace, many->probes[i % PROBES_MAX].hash);
-    return true;
+    return many->now_ms;
 }
 
 /** Ends the look-up of a key; NULL: it is absent. */
-static inline __attribute__((always_inline)) const uint8_t *find_one_of(struct reading_many *many, size_t i) {
+static __attribute__((noinline)) const uint8_t *find_one_of(struct reading_many *many, size_t i) {
     const struct bzd_probe *probe = &many->probes[i % PROBES_MAX];
+    struct bzd_shard *shard = shard_of(many, i);
     const uint8_t *block;
     bzd_ref ref = bzd_probe_finish(probe, key_of(many, i), &block);
-    if (ref == 0 || (bzd_shard_may_expire(shard_of(many, i), block) && is_expired_by_now(many, i, block)))
+    if (ref == 0)
         return NULL;
-    bzd_touch(many->core, shard_of(many, i), many->keyspace, probe->hash, ref);
+    if (bzd_shard_may_expire(shard, block) && bzd_shard_has_expired(shard, block, now_ms_of(many))) {
+        bzd_core_report_expired(many->core, shard, many->keyspace, probe->hash);
+        return NULL;
+    }
+    bzd_touch(many->core, shard, many->keyspace, probe->hash, ref);
     return block;
 }
 
 /** Returns the entry of a key if it is the probe's first candidate and a small string without an expiry, and
  * otherwise NULL. */
-static inline const uint8_t *find_plain(const struct bzd_probe *probe, unsigned keyspace,
-                                        struct bzd_slice key) {
+static inline const uint8_t *find_plain(const struct bzd_probe *probe, struct bzd_slice key) {
     const uint8_t *block = probe->block;
-    bool is_it = block != NULL && block[0] == keyspace &&
+    bool is_it = block != NULL && block[0] <= BZD_ENTRY_KEYSPACE_MASK &&
                  bzd_slice_equal(key, bzd_slice_of(block + BZD_ENTRY_SMALL_HEADER, block[1]));
     return __builtin_expect(is_it, 1) ? block : NULL;
 }
@@ -253,6 +254,7 @@ static __attribute__((cold)) void prefetch_compressed(const struct reading_many 
 
 /** Shows the first keys in their order. It may return NO_MEMORY. */
 static blitzdb_status show_many(struct reading_many *many, size_t count, blitzdb_view_fn view, void *user) {
+    const bool tracks_use = atomic_load_explicit(&many->core->tracks_use, memory_order_relaxed);
     size_t probed = probe_some(many, 0);
     if (count == 0 && probed > 0 && many->core->store.views != NULL)
         prefetch_marks(many, probed);
@@ -261,8 +263,11 @@ static blitzdb_status show_many(struct reading_many *many, size_t count, blitzdb
     for (size_t i = 0; i < count; i++) {
         if (i == probed)
             probed = probe_some(many, probed);
-        const uint8_t *block = find_one_of(many, i);
-        if (block == NULL)
+        const uint8_t *block = find_plain(&many->probes[i % PROBES_MAX], key_of(many, i));
+        if (__builtin_expect(block != NULL && !tracks_use, 1))
+            view(user, &(blitzdb_view_entry){i, block + BZD_ENTRY_SMALL_HEADER + block[1], block[2], 0,
+                                             BLITZDB_TYPE_STRING});
+        else if ((block = find_one_of(many, i)) == NULL)
             view(user, &(blitzdb_view_entry){.index = i});
         else if (bzd_show_block(shard_of(many, i), i, block, view, user) != BLITZDB_OK)
             return BLITZDB_NO_MEMORY;
@@ -319,7 +324,7 @@ blitzdb_status blitzdb_mget(blitzdb *db, size_t count, const void *const keys[],
         if (i == begun)
             begun = probe_some(&many, begun);
         struct bzd_slice key = bzd_slice_of(keys[i], key_sizes[i]);
-        const uint8_t *block = find_plain(&many.probes[i % PROBES_MAX], many.keyspace, key);
+        const uint8_t *block = find_plain(&many.probes[i % PROBES_MAX], key);
         if (__builtin_expect(block == NULL || tracks_use || block[2] > buffer_sizes[i], 0)) {
             statuses_out[i] = copy_one_of(&many, i, buffers[i], buffer_sizes[i], &value_sizes_out[i]);
             continue;

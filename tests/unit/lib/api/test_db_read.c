@@ -234,3 +234,25 @@ Test(db_read, invalid_arguments) {
     cr_assert_eq(blitzdb_get(db, "k", BLITZDB_SIZE_MAX + 1, NULL, 0, &size), BLITZDB_TOO_LARGE);
     cr_assert_eq(blitzdb_view(db, 1, NULL, NULL, show, NULL), BLITZDB_INVALID);
 }
+
+/* The flags of an expiring entry in keyspace 31 are the number 31, as if it were a plain entry there. */
+Test(db_read, mget_of_an_expiring_key_in_a_high_keyspace) {
+    const blitzdb_set_options expiry = {.struct_size = sizeof expiry, .ttl_ms = 1000};
+    blitzdb_options options = fixture_options();
+    blitzdb *high;
+    blitzdb_status status;
+    char buffer[8];
+    size_t size;
+    options.keyspaces = 32;
+    fixture_reopen(&options);
+    cr_assert_eq(blitzdb_keyspace(db, 31, &high), BLITZDB_OK);
+    cr_assert_eq(blitzdb_set_with(high, "", 0, "value", 5, &expiry), BLITZDB_OK);
+
+    cr_assert_eq(blitzdb_mget(high, 1, (const void *[]){""}, (size_t[]){0}, (void *[]){buffer},
+                              (size_t[]){sizeof buffer}, &size, &status),
+                 BLITZDB_OK);
+
+    cr_assert_eq(status, BLITZDB_OK);
+    cr_assert_eq(size, 5);
+    cr_assert_eq(memcmp(buffer, "value", 5), 0);
+}
