@@ -6,11 +6,15 @@
  * A round runs one thread and then two, for MS milliseconds each. The figures are medians over the rounds,
  * and count keys, not batches. The WAL is written below the current directory, and synced each second.
  * The workload set-file is the floor for set-wal: each SET has no WAL, and is also appended to a plain file.
+ *
+ * Each thread has a processor of its own. The last column is the time in which a cache line moves between the
+ * two. It limits all writers that share data, and changes when the host moves a virtual machine's processors.
  */
 #include <err.h>
 #include <ftw.h>
 #include <poll.h>
 #include <pthread.h>
+#include <sched.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -54,6 +58,7 @@ static const blitzdb_set_options expiry = {.struct_size = sizeof expiry, .ttl_ms
 static uint64_t key_count = 1000000;
 static long round_count = 5, visit_ms = 300;
 static atomic_bool is_stopping;
+static struct { _Alignas(128) _Atomic uint64_t count; } turns;
 
 struct writer {
     pthread_t thread;
@@ -145,6 +150,44 @@ static double sleeps_so_far(void) {
     return (double)usage.ru_nvcsw;
 }
 
+/** Starts a thread on the processor with this index among the allowed ones, or on any if there is none. */
+static pthread_t start_thread(unsigned index, void *(*body)(void *), void *argument) {
+    cpu_set_t allowed, chosen;
+    pthread_t thread;
+    if (sched_getaffinity(0, sizeof allowed, &allowed) != 0)
+        errx(1, "cannot choose a processor");
+    CPU_ZERO(&chosen);
+    for (size_t cpu = 0, seen = 0; cpu < CPU_SETSIZE; cpu++)
+        if (CPU_ISSET(cpu, &allowed) && seen++ == index)
+            CPU_SET(cpu, &chosen);
+    if (pthread_create(&thread, NULL, body, argument) != 0 ||
+        (CPU_COUNT(&chosen) > 0 && pthread_setaffinity_np(thread, sizeof chosen, &chosen) != 0))
+        errx(1, "cannot start a thread");
+    return thread;
+}
+
+/** Increments a shared counter in turns with another thread, until `is_stopping` is set. */
+static void *take_turns(void *parity) {
+    while (!atomic_load_explicit(&is_stopping, memory_order_relaxed))
+        if (turns.count % 2 == (uintptr_t)parity)
+            turns.count++;
+    return NULL;
+}
+
+static double measure_hop_ns(void) {
+    is_stopping = false;
+    const pthread_t threads[] = {start_thread(0, take_turns, (void *)0),
+                                 start_thread(1, take_turns, (void *)1)};
+    poll(NULL, 0, 1);
+    const double began_ns = clock_ns(CLOCK_MONOTONIC), before = (double)turns.count;
+    poll(NULL, 0, 5);
+    const double hop_ns = (clock_ns(CLOCK_MONOTONIC) - began_ns) / ((double)turns.count - before);
+    is_stopping = true;
+    pthread_join(threads[0], NULL);
+    pthread_join(threads[1], NULL);
+    return hop_ns;
+}
+
 static void visit(blitzdb *db, const struct workload *workload, unsigned threads, long round,
                   struct figures *figures) {
     static uint64_t seed;
@@ -155,8 +198,7 @@ static void visit(blitzdb *db, const struct workload *workload, unsigned threads
     is_stopping = false;
     for (unsigned i = 0; i < threads; i++) {
         writers[i] = (struct writer){.db = db, .workload = workload, .seed = ++seed};
-        if (pthread_create(&writers[i].thread, NULL, write_until_stopped, &writers[i]) != 0)
-            errx(1, "cannot start a thread");
+        writers[i].thread = start_thread(i, write_until_stopped, &writers[i]);
     }
     poll(NULL, 0, (int)visit_ms);
     is_stopping = true;
@@ -210,7 +252,7 @@ static void measure(const struct workload *workload) {
     blitzdb_options options = BLITZDB_OPTIONS_INIT;
     blitzdb *db;
     struct figures one, two;
-    double ratios[ROUNDS_MAX];
+    double ratios[ROUNDS_MAX], hops_ns[ROUNDS_MAX];
     if (workload->is_logged) {
         if (mkdtemp(dir) == NULL)
             err(1, "cannot make a directory");
@@ -223,9 +265,11 @@ static void measure(const struct workload *workload) {
         visit(db, workload, 1, round, &one);
         visit(db, workload, 2, round, &two);
         ratios[round] = two.rate[round] / one.rate[round];
+        hops_ns[round] = measure_hop_ns();
     }
-    printf("%-13s%9.2f%9.2f%12.2f%11.0f%11.0f%14.0f\n", workload->name, median(one.rate), median(two.rate),
-           median(ratios), median(one.cpu_ns), median(two.cpu_ns), median(two.sleeps));
+    printf("%-13s%9.2f%9.2f%12.2f%11.0f%11.0f%14.0f%8.0f\n", workload->name, median(one.rate),
+           median(two.rate), median(ratios), median(one.cpu_ns), median(two.cpu_ns), median(two.sleeps),
+           median(hops_ns));
     check(blitzdb_close(db));
     if (workload->is_logged)
         nftw(dir, remove_file, 8, FTW_DEPTH | FTW_PHYS);
@@ -241,7 +285,7 @@ int main(int argc, char **argv) {
     if (key_count < 1 || key_count > UINT32_MAX || round_count < 1 || round_count > ROUNDS_MAX ||
         visit_ms < 1)
         errx(2, "usage: bench_scaling [KEYS [ROUNDS [MS [WORKLOAD]]]]");
-    puts("workload      M/s of 1 M/s of 2  two to one  CPU ns, 1  CPU ns, 2  sleeps per M");
+    puts("workload      M/s of 1 M/s of 2  two to one  CPU ns, 1  CPU ns, 2  sleeps per M  hop ns");
     for (size_t i = 0; i < sizeof workloads / sizeof *workloads; i++)
         if (argc <= 4 || strcmp(argv[4], workloads[i].name) == 0)
             measure(&workloads[i]);
