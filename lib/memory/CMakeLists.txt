@@ -5,5 +5,6 @@ target_sources(
             arena_idle.c
             arena_drain.c
             arena_evacuate.c
+            arena_cache.c
             arena.c
             arena_check.c)

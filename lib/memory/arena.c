@@ -4,7 +4,7 @@
 
 #include "base/invariant.h"
 #include "base/prefetch.h"
-#include "memory/arena_region.h"
+#include "memory/arena_cache.h"
 #include "memory/poison.h"
 #include "os/mapping.h"
 
@@ -30,12 +30,15 @@ size_t bzd_arena_block_size(size_t size) {
 /* -- References ----------------------------------------------------------------------------------- */
 
 /* These two functions keep a dozen inline copies out of the library. */
-static __attribute__((noinline)) void acquire_mutex(struct bzd_arena *arena) {
+__attribute__((noinline)) void bzd_arena_lock(struct bzd_arena *arena) {
     bzd_spin_mutex_acquire(&arena->mutex);
 }
 
-static __attribute__((noinline)) void release_mutex(struct bzd_arena *arena) {
-    bzd_spin_mutex_release(&arena->mutex);
+__attribute__((noinline)) void bzd_arena_unlock(struct bzd_arena *arena) {
+    if (arena->destroyed == NULL)
+        bzd_spin_mutex_release(&arena->mutex);
+    else
+        bzd_region_unlock_and_unmap(arena);
 }
 
 static bzd_ref make_ref(const struct bzd_region *region, size_t unit) {
@@ -148,7 +151,7 @@ static unsigned find_similar_class(const struct bzd_arena *arena, unsigned class
     return class_index;
 }
 
-static inline blitzdb_status alloc_small(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
+blitzdb_status bzd_arena_alloc_locked(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     unsigned class_index = bzd_class_of(size);
     if (arena->partial_runs[class_index] == 0 && arena->scarcity == BZD_NEARLY_FULL)
         class_index = find_similar_class(arena, class_index);
@@ -184,7 +187,7 @@ static void release_spare_run(struct bzd_arena *arena, unsigned class_index) {
 
 __attribute__((cold)) bool bzd_arena_release_spare_runs(struct bzd_arena *arena) {
     unsigned class_index = 0;
-    acquire_mutex(arena);
+    bzd_arena_lock(arena);
     uint64_t mappings = bzd_arena_mappings(arena);
     while (class_index < BZD_ARENA_CLASSES && bzd_arena_mappings(arena) == mappings)
         release_spare_run(arena, class_index++);
@@ -260,21 +263,33 @@ __attribute__((cold)) blitzdb_status bzd_arena_init(struct bzd_arena *arena, con
 
 __attribute__((cold)) void bzd_arena_deinit(struct bzd_arena *arena) {
     BZD_INVARIANT(bzd_arena_is_valid(arena));
+    bzd_arena_cache_destroy_all(arena);
     bzd_region_destroy_all(arena);
     bzd_spin_mutex_deinit(&arena->mutex);
 }
 
 static blitzdb_status alloc_any(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     if (size <= SMALL_MAX)
-        return alloc_small(arena, size, ref_out);
+        return bzd_arena_alloc_locked(arena, size, ref_out);
     if (size <= RUN_MAX)
         return alloc_run(arena, size, ref_out);
     return alloc_large(arena, size, ref_out);
 }
 
+/** Returns true if blocks of this size go through the caches now. */
+static bool is_cached(const struct bzd_arena *arena, size_t size) {
+    return __builtin_expect(atomic_load_explicit(&arena->is_caching, memory_order_relaxed), 0) &&
+           size <= BZD_CACHED_SIZE_MAX;
+}
+
 blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     BZD_ASSERT(size > 0 && size <= (size_t)1 << 31);
-    acquire_mutex(arena);
+    if (is_cached(arena, size) && bzd_arena_cache_alloc(arena, size, ref_out))
+        return BLITZDB_OK;
+    if (!bzd_spin_mutex_try_acquire(&arena->mutex)) {
+        bzd_arena_lock(arena);
+        bzd_arena_cache_start(arena);
+    }
     blitzdb_status status = alloc_any(arena, size, ref_out);
     if (status != BLITZDB_OK && (arena->drained_regions != 0 || arena->is_evacuating)) {
         bzd_drain_end(arena); /* the room in the regions that were to leave is needed after all */
@@ -288,24 +303,24 @@ blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *re
 bool bzd_arena_alloc_in_run(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     if (size > SMALL_MAX || atomic_load_explicit(&arena->used_bytes, memory_order_relaxed) == 0)
         return false;
-    acquire_mutex(arena);
-    bool is_allocated =
-        arena->partial_runs[bzd_class_of(size)] != 0 && alloc_small(arena, size, ref_out) == BLITZDB_OK;
-    release_mutex(arena);
+    bzd_arena_lock(arena);
+    bool is_allocated = arena->partial_runs[bzd_class_of(size)] != 0 &&
+                        bzd_arena_alloc_locked(arena, size, ref_out) == BLITZDB_OK;
+    bzd_arena_unlock(arena);
     return is_allocated;
 }
 
 blitzdb_status bzd_arena_lend(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     BZD_ASSERT(size >= BZD_LEND_MIN && size <= BZD_LEND_MAX && (size & (size - 1)) == 0);
     unsigned span;
-    acquire_mutex(arena);
+    bzd_arena_lock(arena);
     struct bzd_region *region = bzd_region_take(arena, BZD_REGION_LENT, spans_for(size), 0, &span);
     if (region != NULL) {
         region->spans[span].class_index = BZD_CLASS_LENT;
         bzd_unpoison(region, bzd_span_unit(span), size);
         *ref_out = make_ref(region, bzd_span_unit(span));
     }
-    release_mutex(arena);
+    bzd_arena_unlock(arena);
     return region != NULL ? BLITZDB_OK : BLITZDB_NO_MEMORY;
 }
 
@@ -318,7 +333,7 @@ __attribute__((cold)) void bzd_arena_take_back(struct bzd_arena *arena, bzd_ref 
     const bool has_own_pages = arena->page_parts <= BZD_SPAN_PAGES;
     if (has_own_pages)
         arena->env->discard(arena->env->user, bzd_arena_at(arena, ref), size);
-    acquire_mutex(arena);
+    bzd_arena_lock(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     struct bzd_run *run = run_of(region, ref);
     BZD_ASSERT(run->class_index == BZD_CLASS_LENT && run->span_count == spans_for(size));
@@ -370,10 +385,10 @@ __attribute__((cold)) bzd_ref bzd_arena_next_evacuated(struct bzd_arena *arena, 
     bzd_ref found = 0;
     bool has_region = true;
     for (uint32_t index = ref != 0 ? ref_region(ref) : 1; has_region && found == 0; index++) {
-        acquire_mutex(arena);
+        bzd_arena_lock(arena);
         has_region = arena->is_evacuating && index < arena->index_end;
         found = has_region ? find_evacuated(bzd_region_find(arena, index), ref) : 0;
-        release_mutex(arena);
+        bzd_arena_unlock(arena);
     }
     return found;
 }
@@ -397,12 +412,13 @@ static bool visit_part(const struct bzd_region *region, const struct bzd_run *ru
 
 __attribute__((cold)) bool bzd_arena_visit_run(struct bzd_arena *arena, bzd_ref ref, unsigned part,
                                                void (*visit)(void *user, bzd_ref ref), void *user) {
-    acquire_mutex(arena);
+    bzd_arena_cache_stop(arena);
+    bzd_arena_lock(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     const struct bzd_run *run = region != NULL && !region->is_large ? run_of(region, ref) : NULL;
     const bool has_more = run != NULL && run->span_count > 0 && run->class_index < BZD_ARENA_CLASSES &&
                           visit_part(region, run, part, visit, user);
-    release_mutex(arena);
+    bzd_arena_unlock(arena);
     return has_more;
 }
 
@@ -412,21 +428,22 @@ __attribute__((cold)) bool bzd_arena_should_move(struct bzd_arena *arena, bzd_re
     bool is_drained = bzd_arena_drain(arena) != 0;
     if (size > RUN_MAX || (!is_drained && (size > SMALL_MAX || !bzd_arena_needs_defrag(arena))))
         return false;
-    acquire_mutex(arena);
+    bzd_arena_lock(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     bool should_move = is_drained ? region->is_drained : run_is_sparse(arena, region, run_of(region, ref));
-    release_mutex(arena);
+    bzd_arena_unlock(arena);
     return should_move;
 }
 
 void bzd_arena_prefetch_free(const struct bzd_arena *arena, bzd_ref ref) {
+    if (atomic_load_explicit(&arena->is_caching, memory_order_relaxed))
+        return;
     const struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     bzd_prefetch_for_write(region);
     bzd_prefetch_for_write(&region->spans[ref_unit(ref) >> (BZD_SPAN_BITS - BZD_UNIT_BITS)]);
 }
 
-void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size) {
-    acquire_mutex(arena);
+__attribute__((noinline)) void bzd_arena_free_locked(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     if (region->is_large) {
         BZD_ASSERT(region->size == bzd_region_large_size(size));
@@ -445,21 +462,28 @@ void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size) {
         else
             free_small(arena, region, run, ref_unit(ref));
     }
+}
+
+void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size) {
+    if (is_cached(arena, size) && bzd_arena_cache_free(arena, ref, size))
+        return;
+    bzd_arena_lock(arena);
+    bzd_arena_free_locked(arena, ref, size);
     bzd_arena_unlock(arena);
 }
 
 struct bzd_region *bzd_arena_pin(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     if (size <= RUN_MAX)
         return NULL;
-    acquire_mutex(arena);
+    bzd_arena_lock(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     region->pin_count++;
-    release_mutex(arena);
+    bzd_arena_unlock(arena);
     return region;
 }
 
 void bzd_arena_unpin(struct bzd_arena *arena, struct bzd_region *region) {
-    acquire_mutex(arena);
+    bzd_arena_lock(arena);
     bzd_region_unpin(arena, region);
     bzd_arena_unlock(arena);
 }
@@ -467,15 +491,15 @@ void bzd_arena_unpin(struct bzd_arena *arena, struct bzd_region *region) {
 bool bzd_arena_is_pinned(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     if (size <= RUN_MAX)
         return false;
-    acquire_mutex(arena);
+    bzd_arena_lock(arena);
     bool is_pinned = bzd_region_find(arena, ref_region(ref))->pin_count > 0;
-    release_mutex(arena);
+    bzd_arena_unlock(arena);
     return is_pinned;
 }
 
 __attribute__((cold)) bzd_ref bzd_arena_ref_end(struct bzd_arena *arena) {
-    acquire_mutex(arena);
+    bzd_arena_lock(arena);
     const bzd_ref end = (bzd_ref)arena->index_end << BZD_REF_OFFSET_BITS;
-    release_mutex(arena);
+    bzd_arena_unlock(arena);
     return end;
 }

@@ -11,8 +11,9 @@
  *     arena ── region table ──> region 1: [run of class 3 | run of class 12 | free ...]
  *                               region 2: [one large block ...]
  *
- * Allocating and freeing take the arena's own mutex: several shards share one arena. bzd_arena_at() takes no
- * lock: whoever learned a reference under a shard's lock may follow it there. Addresses never move.
+ * Allocating and freeing take the arena's own mutex: several shards share one arena. Threads that compete for
+ * it get caches (arena_cache.h). bzd_arena_at() takes no lock: whoever learned a reference under a shard's
+ * lock may follow it there. Addresses never move.
  */
 #ifndef BZD_ARENA_H
 #define BZD_ARENA_H
@@ -27,6 +28,7 @@
 
 #include "os/spin_mutex.h"
 
+struct bzd_arena_cache;
 struct bzd_region;
 
 /** Names a block; 0 is none, 40 bits are used. */
@@ -40,6 +42,7 @@ enum {
     BZD_REGION_TABLES = 21, /**< table k names regions 2^k to 2^(k+1) - 1 */
     BZD_REGION_SPANS = 128,
     BZD_ARENA_CLASSES = 272,
+    BZD_ARENA_CACHES = 8,
     BZD_RUN_PART_BLOCKS = 256, /**< see bzd_arena_visit_run() */
     BZD_LEND_MIN = 16 * 1024,
     BZD_LEND_MAX = 64 * 1024,
@@ -68,18 +71,20 @@ struct bzd_arena {
      * this arena, unless the owner sets another.
      */
     struct bzd_arena *lender;
-    bool keeps_spare_runs; /**< See bzd_arena_release_spare_runs(). It is false unless the owner sets it. */
-    uint32_t page_parts;   /**< the number of 4 KiB pages in a page of the system: 1, 4 or 16 */
+    bool keeps_spare_runs;   /**< See bzd_arena_release_spare_runs(). It is false unless the owner sets it. */
+    bool may_cache;          /**< See arena_cache.h. It is false unless the owner sets it. */
+    _Atomic bool is_caching; /**< Unlike its neighbors, it changes under `mutex`, but rarely. */
+    uint32_t page_parts;     /**< the number of 4 KiB pages in a page of the system: 1, 4 or 16 */
     /* written under `mutex`; a reader sees what the lock that gave it the reference ordered before */
-    uint8_t **_Atomic bases; /**< addresses of the regions, by index */
+    uint8_t **_Atomic bases;                                  /**< addresses of the regions, by index */
+    struct bzd_arena_cache *_Atomic caches[BZD_ARENA_CACHES]; /**< by processor, or NULL; kept until deinit */
     /**
      * Table k describes regions 2^k to 2^(k+1) - 1, and is followed by the addresses of all regions up to
      * there. `bases` points to the addresses in the last table. Earlier tables are kept, because readers may
-     * still use them.
+     * still use them. Only a huge arena has the last tables, so they keep the fields that every lookup reads
+     * out of the cache line of the mutex.
      */
     struct bzd_region **regions[BZD_REGION_TABLES];
-    /** Keeps the fields that every lookup reads out of cache lines that are often written. */
-    uint8_t apart[64];
     /* guarded by `mutex` */
     struct bzd_spin_mutex mutex;
     uint32_t partial_runs[BZD_ARENA_CLASSES]; /**< heads of lists: runs of a class with room, 0: none */
@@ -204,7 +209,8 @@ bzd_ref bzd_arena_next_evacuated(struct bzd_arena *arena, bzd_ref ref);
 /**
  * Calls `visit`, under the mutex, for the blocks in use in one part of the run that contains `ref`. Parts
  * have ::BZD_RUN_PART_BLOCKS blocks and are numbered from 0. Returns true if another part follows. `ref` may
- * have been freed; nothing is visited unless it now lies in the run of a size class.
+ * have been freed; nothing is visited unless it now lies in the run of a size class. No other thread may
+ * allocate meanwhile, because the caches (arena_cache.h) have to stay empty.
  */
 bool bzd_arena_visit_run(struct bzd_arena *arena, bzd_ref ref, unsigned part,
                          void (*visit)(void *user, bzd_ref ref), void *user);
@@ -214,10 +220,7 @@ bool bzd_arena_visit_run(struct bzd_arena *arena, bzd_ref ref, unsigned part,
  */
 uint64_t bzd_arena_discard_idle(struct bzd_arena *arena, uint64_t wanted);
 
-static inline void bzd_arena_set_scarcity(struct bzd_arena *arena, enum bzd_scarcity scarcity) {
-    if (atomic_load_explicit(&arena->scarcity, memory_order_relaxed) != scarcity)
-        atomic_store_explicit(&arena->scarcity, (uint8_t)scarcity, memory_order_relaxed);
-}
+void bzd_arena_set_scarcity(struct bzd_arena *arena, enum bzd_scarcity scarcity);
 
 /**
  * Releases the spare runs. A block that grows moves from class to class, and each move would create and

@@ -1,6 +1,6 @@
 #include <string.h>
 
-#include "memory/arena_region.h"
+#include "memory/arena_cache.h"
 #include "memory/poison.h"
 
 /** What the regions say, to be compared with what the arena counts. */
@@ -114,6 +114,9 @@ static bool check_regions(const struct bzd_arena *arena, struct totals *totals) 
     for (unsigned table = 0; table < BZD_REGION_TABLES; table++)
         if (arena->regions[table] != NULL)
             totals->held_bytes += bzd_region_table_size(table);
+    for (unsigned i = 0; i < BZD_ARENA_CACHES; i++)
+        if (arena->caches[i] != NULL)
+            totals->held_bytes += sizeof(struct bzd_arena_cache);
     return true;
 }
 
@@ -179,8 +182,8 @@ static bool totals_agree(const struct bzd_arena *arena, const struct totals *tot
 
 bool bzd_arena_is_valid(struct bzd_arena *arena) {
     struct totals totals = {0};
-    bzd_spin_mutex_acquire(&arena->mutex);
+    bzd_arena_lock(arena);
     bool is_valid = arena->destroyed == NULL && check_regions(arena, &totals) && totals_agree(arena, &totals);
-    bzd_spin_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
     return is_valid;
 }

@@ -164,9 +164,9 @@ static bool try_to_begin(struct bzd_arena *arena, bool needs_ready) {
         return true;
     if (!may_be_worth_it(arena) || arena->scarcity == BZD_NEARLY_FULL)
         return false;
-    bzd_spin_mutex_acquire(&arena->mutex);
+    bzd_arena_lock(arena);
     bool goes_on = bzd_arena_drain(arena) != 0 || (!has_pause(arena) && begin(arena, needs_ready));
-    bzd_spin_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
     return goes_on;
 }
 
@@ -190,7 +190,7 @@ void bzd_drain_end(struct bzd_arena *arena) {
 }
 
 void bzd_arena_end_drain(struct bzd_arena *arena, uint32_t number) {
-    bzd_spin_mutex_acquire(&arena->mutex);
+    bzd_arena_lock(arena);
     if (bzd_arena_drain(arena) == number)
         bzd_drain_end(arena);
     bzd_arena_unlock(arena);

@@ -32,12 +32,12 @@ static void visit_region(struct bzd_arena *arena, struct bzd_region *region, run
 /** Visits the runs that are not full, last region first. It locks the mutex for one region at a time. */
 static void visit_runs(struct bzd_arena *arena, run_fn visit, struct occupancy *occupancy) {
     for (uint32_t index = BZD_REGION_INDEX_END; index > 0;) {
-        bzd_spin_mutex_acquire(&arena->mutex);
+        bzd_arena_lock(arena);
         index = index < arena->index_end ? index : arena->index_end;
         struct bzd_region *region = index > 0 && --index > 0 ? bzd_region_find(arena, index) : NULL;
         if (region != NULL && !region->is_large)
             visit_region(arena, region, visit, occupancy);
-        bzd_spin_mutex_release(&arena->mutex);
+        bzd_arena_unlock(arena);
     }
 }
 
@@ -107,7 +107,7 @@ static void keep_run(struct bzd_arena *arena, struct bzd_region *region, struct 
 
 uint64_t bzd_arena_begin_evacuation(struct bzd_arena *arena) {
     struct occupancy occupancy = {0};
-    bzd_spin_mutex_acquire(&arena->mutex);
+    bzd_arena_lock(arena);
     bzd_drain_end(arena);
     arena->is_evacuating = true;
     bzd_arena_unlock(arena);

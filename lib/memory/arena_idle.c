@@ -1,5 +1,5 @@
 /** Returns the pages of free spans (see arena_region.h) to the operating system. */
-#include "memory/arena_region.h"
+#include "memory/arena_cache.h"
 #include "memory/poison.h"
 
 enum {
@@ -97,8 +97,16 @@ void bzd_region_trim(struct bzd_arena *arena, struct bzd_region *region) {
         trim_next(arena);
 }
 
+void bzd_arena_set_scarcity(struct bzd_arena *arena, enum bzd_scarcity scarcity) {
+    if (arena->scarcity == scarcity)
+        return;
+    arena->scarcity = (uint8_t)scarcity;
+    bzd_arena_cache_stop(arena);
+}
+
 void bzd_arena_begin_sweep(struct bzd_arena *arena) {
     (void)atomic_fetch_add_explicit(&arena->sweeps, 1, memory_order_relaxed);
+    bzd_arena_cache_stop(arena);
 }
 
 void bzd_arena_end_sweep(struct bzd_arena *arena) {
@@ -119,7 +127,7 @@ static void drop_ready_if_unused(struct bzd_arena *arena) {
 }
 
 bool bzd_arena_trim(struct bzd_arena *arena) {
-    bzd_spin_mutex_acquire(&arena->mutex);
+    bzd_arena_lock(arena);
     uint64_t before = arena->idle_bytes;
     for (unsigned i = 0; i < SWEEP_REGIONS && has_too_much_idle(arena, BZD_IDLE_SHIFT); i++) {
         if (before - arena->idle_bytes >= SWEEP_BYTES)
@@ -129,7 +137,7 @@ bool bzd_arena_trim(struct bzd_arena *arena) {
     if (arena->ready_count > 0)
         drop_ready_if_unused(arena);
     bool trimmed = arena->idle_bytes < before;
-    bzd_spin_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
     return trimmed;
 }
 
@@ -146,7 +154,7 @@ static uint64_t discard_from(struct bzd_arena *arena, struct bzd_region *region,
 
 uint64_t bzd_arena_discard_idle(struct bzd_arena *arena, uint64_t wanted) {
     uint64_t bytes = 0;
-    bzd_spin_mutex_acquire(&arena->mutex);
+    bzd_arena_lock(arena);
     if (!bzd_arena_wants_huge_pages(arena)) {
         bytes = arena->ready_count * bzd_region_ready_size();
         bzd_region_drop_ready(arena);
@@ -158,6 +166,6 @@ uint64_t bzd_arena_discard_idle(struct bzd_arena *arena, uint64_t wanted) {
         if (region != NULL && region->room > 0)
             bytes += discard_from(arena, region, wanted - bytes);
     }
-    bzd_spin_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
     return bytes;
 }

@@ -405,9 +405,9 @@ static void look_ahead(struct bzd_arena *arena, enum bzd_region_use use) {
 }
 
 void bzd_arena_set_call(struct bzd_arena *arena, struct bzd_condition *call) {
-    bzd_spin_mutex_acquire(&arena->mutex);
+    bzd_arena_lock(arena);
     arena->call = call;
-    bzd_spin_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
 }
 
 bool bzd_arena_prepare(struct bzd_arena *arena) {
@@ -418,7 +418,7 @@ bool bzd_arena_prepare(struct bzd_arena *arena) {
         return false;
     for (size_t page = 0; page < BZD_REGION_SIZE; page += BZD_PAGE_SIZE)
         *(volatile uint8_t *)(region->base + page) = 0;
-    bzd_spin_mutex_acquire(&arena->mutex);
+    bzd_arena_lock(arena);
     bool is_kept = arena->ready_count < BZD_REGION_USES;
     if (is_kept) {
         arena->ready[arena->ready_count++] = region;
@@ -426,7 +426,7 @@ bool bzd_arena_prepare(struct bzd_arena *arena) {
         bzd_arena_count(&arena->held_bytes, bzd_region_ready_size());
         arena->wants_region = false; /* This region also serves any request that came meanwhile. */
     }
-    bzd_spin_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
     if (!is_kept)
         unmap_region(arena, region);
     return true;

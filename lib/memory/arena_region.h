@@ -11,7 +11,7 @@
  * regions of a large arena that limit is higher: a huge page with a hole is slower, and the system may fill
  * it again. Those are rather given back as a whole, see arena_drain.c.
  *
- * Everything here is called with the arena's mutex held.
+ * Everything here but bzd_arena_lock() is called with the arena's mutex held.
  */
 #ifndef BZD_ARENA_REGION_H
 #define BZD_ARENA_REGION_H
@@ -100,19 +100,21 @@ size_t bzd_region_large_size(size_t size);
  * been taken back.
  */
 void bzd_region_destroy(struct bzd_arena *arena, struct bzd_region *region);
-/** Releases the arena's mutex, and then unmaps the destroyed regions. */
+
+/** Takes the arena's mutex, which the caller does not hold. */
+void bzd_arena_lock(struct bzd_arena *arena);
+/**
+ * Releases the arena's mutex, and then unmaps the destroyed regions. They are unmapped only now, because the
+ * last keys of a flush empty all regions at once, and writers must not wait for so many system calls.
+ */
+void bzd_arena_unlock(struct bzd_arena *arena);
+/** Implements bzd_arena_unlock() if there are destroyed regions. */
 void bzd_region_unlock_and_unmap(struct bzd_arena *arena);
 
-/**
- * Releases the arena's mutex after work that may have destroyed regions. They are unmapped only now, because
- * the last keys of a flush empty all regions at once, and writers must not wait for so many system calls.
- */
-static inline void bzd_arena_unlock(struct bzd_arena *arena) {
-    if (arena->destroyed == NULL)
-        bzd_spin_mutex_release(&arena->mutex);
-    else
-        bzd_region_unlock_and_unmap(arena);
-}
+/** Allocates a block of a size class. */
+blitzdb_status bzd_arena_alloc_locked(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
+/** Frees a block of any size. */
+void bzd_arena_free_locked(struct bzd_arena *arena, bzd_ref ref, size_t size);
 
 /** Unmaps all of them, the pinned ones later, and frees the region tables. */
 void bzd_region_destroy_all(struct bzd_arena *arena);

@@ -6,7 +6,7 @@
  * unpoisons a block for as long as the block is allocated. The sanitizer then reports an access to any other
  * part of a run. There are no red zones and no quarantine, so it misses an overrun into a neighbor that is in
  * use, and a stale pointer to a block that has been allocated again. Blocks with a region of their own are
- * never poisoned.
+ * never poisoned, and neither are the free blocks in a cache (arena_cache.h).
  *
  * The arena's mutex is held for all calls, except for a region that is being unmapped.
  */

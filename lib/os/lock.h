@@ -70,6 +70,9 @@ struct bzd_thread {
 /** Returns a number that identifies the calling thread among all running threads. */
 uintptr_t bzd_thread_id(void);
 
+/** Returns the number of the processor on which the thread runs. It is a hint, and may be any number. */
+unsigned bzd_processor_index(void);
+
 /** Processors that this process may use; at least 1. */
 uint32_t bzd_processor_count(void);
 

@@ -205,6 +205,10 @@ uintptr_t bzd_thread_id(void) {
     return (uintptr_t)pthread_self();
 }
 
+unsigned bzd_processor_index(void) {
+    return (unsigned)sched_getcpu();
+}
+
 uint32_t bzd_processor_count(void) {
     cpu_set_t allowed;
     if (sched_getaffinity(0, sizeof allowed, &allowed) != 0)

@@ -75,6 +75,7 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
         /* This leaves only one huge page partly filled, instead of four. */
         store->arenas[arenas].lender = &store->arenas[0];
         store->arenas[arenas].keeps_spare_runs = arenas >= BZD_ENTRY_ARENAS;
+        store->arenas[arenas].may_cache = arenas < BZD_ENTRY_ARENAS;
     }
     if (status == BLITZDB_OK)
         status = init_dictionaries_and_shards(store);
