@@ -121,12 +121,26 @@ blitzdb_status bzd_striped_begin(struct bzd_txn *txn, const blitzdb *db, const s
     return txn->is_striped ? status : bzd_txn_lock_and_read(txn);
 }
 
+/**
+ * Prefetches the counters that an insert changes, which may be in the cache of another processor. Each key
+ * does so when it is staged, because a processor may drop some prefetches if those of all keys come together.
+ */
+static void prefetch_for_insert(const struct bzd_txn_key *key) {
+    const struct bzd_partition *partition = bzd_shard_partition(key->shard, key->keyspace);
+    bzd_prefetch_for_write(&partition->table.entry_count);
+    bzd_prefetch_for_write(partition->totals);
+    bzd_prefetch_for_write(&partition->table_rests);
+    bzd_prefetch_for_write(&partition->noted);
+}
+
 blitzdb_status bzd_striped_set(struct bzd_txn *txn, struct bzd_txn_key *key, struct bzd_slice value,
                                const blitzdb_set_options *options) {
     int64_t expire_at_ms;
     blitzdb_status status = bzd_change_check_set(txn, key, options, &expire_at_ms);
     if (status != BLITZDB_OK)
         return status;
+    if (key->old_ref == 0)
+        prefetch_for_insert(key);
     if (!txn->is_striped || !key->present || key->change != BZD_CHANGE_NONE ||
         !bzd_entry_fits_in_place(&key->now, value.size, expire_at_ms) ||
         (expire_at_ms != 0 && expire_at_ms <= bzd_txn_now_ms(txn)))
