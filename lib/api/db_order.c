@@ -55,7 +55,7 @@ static void aim_walk(struct bzd_key_walk *walk, const blitzdb_key_range *range) 
     narrow_walk(walk, bzd_slice_of(range->after, range->after_size), walk->is_reverse, true);
 }
 
-enum { FETCHED_AT_ONCE = 64 };
+enum { FETCHED_AT_ONCE = 128, PROBED_AT_ONCE = 64, KEY_BYTES_AT_ONCE = 4096 };
 
 /** Keys whose entries are looked up together, so that the cache misses overlap. */
 struct fetching {
@@ -63,74 +63,101 @@ struct fetching {
     unsigned keyspace; /**< the stored keyspace number (see store/keyspaces.h) */
     uint32_t flags;
     int64_t now_ms;
-    struct bzd_key_walk walk;          /**< the walk that supplies the keys */
-    const struct bzd_key_walk *wanted; /**< the caller's walk */
+    struct bzd_key_walk *walk; /**< the walk that supplies the keys */
+    blitzdb_scan_fn fn;        /**< the caller's callback */
+    void *user;
     size_t count;
     struct bzd_slice keys[FETCHED_AT_ONCE];
     struct bzd_probe probes[FETCHED_AT_ONCE];
-    uint8_t copies[FETCHED_AT_ONCE][BZD_KEY_INLINE];
+    uint8_t key_bytes[KEY_BYTES_AT_ONCE + BZD_KEY_ROOM];
 };
 
-static void show_fetched(struct fetching *fetching) {
-    const struct bzd_store *store = fetching->store;
-    /*
-     * Hashing a key right after copying it would stall the CPU behind earlier cache misses, so the keys are
-     * hashed in a separate pass.
-     */
-    for (size_t i = 0; i < fetching->count; i++)
-        fetching->probes[i].hash = bzd_store_hash(store, fetching->keyspace, fetching->keys[i]);
-    for (struct bzd_probe *probe = fetching->probes; probe < fetching->probes + fetching->count; probe++)
-        bzd_probe_begin(probe, bzd_store_table(store, fetching->keyspace, probe->hash), probe->hash);
-    bzd_probe_entries(fetching->probes, fetching->count);
-    for (size_t i = 0; i < fetching->count; i++) {
-        uint64_t hash = fetching->probes[i].hash;
-        const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
-        const uint8_t *block = fetching->probes[i].block;
-        (void)bzd_probe_finish(&fetching->probes[i], fetching->keys[i], &block);
-        BZD_ASSERT(block != NULL);
-        struct bzd_entry entry;
-        bzd_entry_decode(block, &entry);
-        if (bzd_shard_may_expire(shard, block) && bzd_shard_has_expired(shard, block, fetching->now_ms)) {
-            entry.expire_at_ms = -1;
-            if ((fetching->flags & BLITZDB_KEYS_WITH_EXPIRED) == 0) {
-                fetching->walk.left++;
-                continue;
-            }
+/** Passes any kind of entry to the caller, unless it has expired. */
+static void show_any(struct fetching *fetching, uint64_t hash, const uint8_t *block) {
+    const struct bzd_shard *shard = fetching->store->shard_at[bzd_store_shard_index(fetching->store, hash)];
+    struct bzd_entry entry;
+    bzd_entry_decode(block, &entry);
+    if (bzd_shard_may_expire(shard, block) && bzd_shard_has_expired(shard, block, fetching->now_ms)) {
+        entry.expire_at_ms = -1;
+        if ((fetching->flags & BLITZDB_KEYS_WITH_EXPIRED) == 0) {
+            fetching->walk->left++;
+            return;
         }
-        if (fetching->walk.status == BLITZDB_OK)
-            fetching->walk.status =
-                bzd_scan_entry(shard, &entry, (fetching->flags & BLITZDB_KEYS_WITH_VALUES) != 0,
-                               fetching->wanted->fn, fetching->wanted->user);
     }
-    fetching->count = 0;
+    fetching->walk->status = bzd_scan_entry(shard, &entry, (fetching->flags & BLITZDB_KEYS_WITH_VALUES) != 0,
+                                            fetching->fn, fetching->user);
 }
 
+/**
+ * Starts the lookups of the fetched keys. Each step has a short loop of its own, because only the misses of
+ * instructions that are close together overlap.
+ */
+static void probe_fetched(struct fetching *fetching) {
+    const struct bzd_store *store = fetching->store;
+    struct bzd_probe *const probes = fetching->probes, *const end = probes + fetching->count;
+    for (size_t i = 0; i < fetching->count; i++)
+        probes[i].hash = bzd_store_hash(store, fetching->keyspace, fetching->keys[i]);
+    for (struct bzd_probe *probe = probes; probe < end; probe++)
+        bzd_probe_begin(probe, bzd_store_table(store, fetching->keyspace, probe->hash), probe->hash);
+    for (size_t begin = 0, count; begin < fetching->count; begin += count) {
+        count = fetching->count - begin < PROBED_AT_ONCE ? fetching->count - begin : PROBED_AT_ONCE;
+        bzd_probe_entries(probes + begin, count);
+    }
+    /* A processor may drop some of so many prefetches, so they are repeated. */
+    for (const struct bzd_probe *probe = probes; probe < end; probe++) {
+        bzd_prefetch(probe->block);
+        bzd_prefetch(probe->block + 64);
+        bzd_prefetch(probe->block + probe->table->entry_reach);
+    }
+}
+
+static void show_fetched(struct fetching *fetching) {
+    const struct bzd_probe *probes = fetching->probes;
+    const bool with_values = (fetching->flags & BLITZDB_KEYS_WITH_VALUES) != 0;
+    probe_fetched(fetching);
+    for (size_t i = 0; i < fetching->count && fetching->walk->status == BLITZDB_OK; i++) {
+        const uint8_t *block = probes[i].block;
+        (void)bzd_probe_finish(&probes[i], fetching->keys[i], &block);
+        BZD_ASSERT(block != NULL);
+        const uint8_t *key = block + BZD_ENTRY_SMALL_HEADER;
+        if (with_values && block[0] <= BZD_ENTRY_KEYSPACE_MASK) /* a small string without an expiry */
+            fetching->fn(fetching->user, &(blitzdb_scan_entry){key, block[1], key + block[1], block[2], 0});
+        else
+            show_any(fetching, probes[i].hash, block);
+    }
+    fetching->count = 0;
+    fetching->walk->room = fetching->key_bytes;
+}
+
+/** Keeps a key where the walk has put it. Reading it now would wait until the walk's stores are complete. */
 static void fetch_key(void *user, const blitzdb_scan_entry *entry) {
     struct fetching *fetching = user;
-    size_t i = fetching->count++;
-    struct bzd_slice key = {entry->key, entry->key_size};
-    if (key.size <= BZD_KEY_INLINE)
-        key.data = memmove(fetching->copies[i], key.data, key.size);
-    fetching->keys[i] = key;
-    if (fetching->count == FETCHED_AT_ONCE || fetching->walk.left == 0)
+    struct bzd_key_walk *walk = fetching->walk;
+    fetching->keys[fetching->count++] = bzd_slice_of(entry->key, entry->key_size);
+    if (entry->key == walk->room)
+        walk->room += entry->key_size;
+    if (fetching->count == FETCHED_AT_ONCE || walk->left == 0 ||
+        walk->room > fetching->key_bytes + KEY_BYTES_AT_ONCE)
         show_fetched(fetching);
 }
 
 /** Walks the range and looks up the entries. The caller has locked every shard. */
 static void walk_with_entries(const blitzdb *db, unsigned keyspace, uint32_t flags,
                               struct bzd_key_walk *walk) {
-    struct fetching fetching = {.store = &db->core->store,
-                                .keyspace = keyspace,
-                                .flags = flags,
-                                .now_ms = bzd_clock_ms(db),
-                                .walk = *walk,
-                                .wanted = walk};
-    fetching.walk.fn = fetch_key;
-    fetching.walk.user = &fetching;
-    bzd_key_tree_walk(&db->core->orders.trees[keyspace], &fetching.walk);
+    struct fetching fetching; /* An initializer would clear the large arrays. */
+    fetching.store = &db->core->store;
+    fetching.keyspace = keyspace;
+    fetching.flags = flags;
+    fetching.now_ms = bzd_clock_ms(db);
+    fetching.walk = walk;
+    fetching.fn = walk->fn;
+    fetching.user = walk->user;
+    fetching.count = 0;
+    walk->fn = fetch_key;
+    walk->user = &fetching;
+    walk->room = fetching.key_bytes;
+    bzd_key_tree_walk(&db->core->orders.trees[keyspace], walk);
     show_fetched(&fetching);
-    walk->left = fetching.walk.left;
-    walk->status = fetching.walk.status;
 }
 
 /**
@@ -217,7 +244,8 @@ blitzdb_status blitzdb_order_scan(blitzdb *db, const blitzdb_key_range *range, b
             scan != NULL && bzd_may_use_all(db, false) ? bzd_key_range_read(range, &chosen) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
-    struct bzd_key_walk walk = {.fn = scan, .user = user};
+    uint8_t room[BZD_KEY_ROOM];
+    struct bzd_key_walk walk = {.fn = scan, .user = user, .room = room};
     aim_walk(&walk, &chosen);
     status = walk_in_order(db, chosen.flags, &walk);
     if (status == BLITZDB_OK && count_out != NULL)

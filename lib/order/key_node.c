@@ -55,12 +55,8 @@ void bzd_key_cell_count(const struct bzd_key_cell *cell, struct bzd_heap *heap, 
         bzd_heap_free(heap, ref, sizeof *blob + blob->size);
 }
 
-/**
- * Returns a key without its first `skipped` bytes. `bytes` and `size` describe the key's cell, also without
- * those bytes.
- */
-static struct bzd_slice rest_of_key(const struct bzd_heap *heap, const uint8_t *bytes, size_t size,
-                                    size_t skipped) {
+struct bzd_slice bzd_key_rest(const struct bzd_heap *heap, const uint8_t *bytes, size_t size,
+                              size_t skipped) {
     if (skipped + size <= BZD_KEY_INLINE)
         return bzd_slice_of(bytes, size);
     const struct key_blob *blob = bzd_heap_at(heap, bzd_load_u64(bytes + size - sizeof(bzd_ref)));
@@ -68,7 +64,7 @@ static struct bzd_slice rest_of_key(const struct bzd_heap *heap, const uint8_t *
 }
 
 struct bzd_slice bzd_key_cell_key(const struct bzd_key_cell *cell, const struct bzd_heap *heap) {
-    return rest_of_key(heap, cell->bytes, cell->size, 0);
+    return bzd_key_rest(heap, cell->bytes, cell->size, 0);
 }
 
 size_t bzd_key_cell_shares(const struct bzd_key_cell *cell, const uint8_t *bytes, size_t size) {
@@ -101,7 +97,7 @@ unsigned bzd_key_node_rank(struct bzd_key_node *node, const struct bzd_heap *hea
         unsigned middle = (low + high) / 2;
         size_t start = node->starts[middle];
         before.key =
-            rest_of_key(heap, text + start, node->starts[middle + 1] - start - node->link_size, prefix);
+            bzd_key_rest(heap, text + start, node->starts[middle + 1] - start - node->link_size, prefix);
         if (bzd_key_bound_precedes(&before, &rest))
             low = middle + 1;
         else

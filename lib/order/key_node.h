@@ -54,6 +54,11 @@ bool bzd_key_bound_precedes(const struct bzd_key_bound *bound, const struct bzd_
 blitzdb_status bzd_key_cell_init(struct bzd_key_cell *cell, struct bzd_heap *heap, struct bzd_slice key);
 /** Adds `change`, which is 1 or -1, to the reference count of the cell's blob, if it has one. */
 void bzd_key_cell_count(const struct bzd_key_cell *cell, struct bzd_heap *heap, int change);
+/**
+ * Returns a key without its first `skipped` bytes. `bytes` and `size` describe the key's cell, also without
+ * those bytes.
+ */
+struct bzd_slice bzd_key_rest(const struct bzd_heap *heap, const uint8_t *bytes, size_t size, size_t skipped);
 /** Returns the whole key, which is in the cell or in its blob. */
 struct bzd_slice bzd_key_cell_key(const struct bzd_key_cell *cell, const struct bzd_heap *heap);
 /** Returns the length of the prefix that a cell shares with `bytes`, up to ::BZD_KEY_INLINE. */

@@ -165,27 +165,29 @@ void bzd_key_tree_free(struct bzd_key_tree *tree, size_t leaves) {
         free_keys_below(tree->heap, tree->root, &leaves);
 }
 
-/**
- * Passes the keys of a leaf to the callback. It copies the prefix once, and the rest of most keys with one
- * instruction.
- */
+/** Copies a part of a key. It needs a single instruction for most parts, and then copies a few bytes more. */
+static inline __attribute__((always_inline)) void copy_key_part(uint8_t *to, const uint8_t *from,
+                                                                size_t size) {
+    if (__builtin_expect(size <= BZD_KEY_STRIDE, 1))
+        memcpy(to, from, BZD_KEY_STRIDE);
+    else
+        memcpy(to, from, size);
+}
+
+/** Passes the keys of a leaf to the callback. */
 static void walk_key_leaf(const struct bzd_heap *heap, struct bzd_key_run run, struct bzd_key_walk *walk) {
     const uint8_t *text = bzd_key_node_text(run.node);
     const uint16_t *starts = run.node->starts;
     size_t prefix = starts[0], step = walk->is_reverse ? SIZE_MAX : 1;
     size_t i = walk->is_reverse ? run.end - 1 : run.begin, stop = i + step * (run.end - run.begin);
-    struct bzd_key_cell cell;
     blitzdb_scan_entry entry = {.value = ""};
-    memcpy(cell.bytes, text, prefix);
     for (; i != stop && walk->left > 0; i += step) {
         size_t start = starts[i], size = starts[i + 1] - start;
-        struct bzd_slice key = {cell.bytes, prefix + size};
-        memcpy(cell.bytes + prefix, text + start, BZD_KEY_STRIDE);
-        if (__builtin_expect(size > BZD_KEY_STRIDE || key.size > BZD_KEY_INLINE, 0)) {
-            memcpy(cell.bytes + prefix, text + start, size);
-            cell.size = key.size;
-            key = bzd_key_cell_key(&cell, heap);
-        }
+        struct bzd_slice key = {walk->room, prefix + size};
+        copy_key_part(walk->room, text, prefix);
+        copy_key_part(walk->room + prefix, text + start, size);
+        if (__builtin_expect(key.size > BZD_KEY_INLINE, 0))
+            key = bzd_key_rest(heap, key.data, key.size, 0);
         entry.key = key.data;
         entry.key_size = key.size;
         walk->left--;

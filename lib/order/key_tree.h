@@ -13,6 +13,8 @@
 
 #include "order/key_node.h"
 
+enum { BZD_KEY_ROOM = BZD_KEY_INLINE + sizeof(bzd_ref) + BZD_KEY_STRIDE };
+
 struct bzd_key_tree {
     struct bzd_heap *heap;
     uint8_t root[sizeof(bzd_ref)]; /**< a link, which is zero if the tree is empty */
@@ -32,6 +34,11 @@ struct bzd_key_walk {
     size_t left;
     blitzdb_scan_fn fn; /**< The bytes of a long key stay valid until the tree changes. */
     void *user;
+    /**
+     * The ::BZD_KEY_ROOM bytes in which the next key is assembled, unless it is long. To keep a key without
+     * copying it, `fn` points this field to other memory.
+     */
+    uint8_t *room;
     blitzdb_status status; /**< The caller sets this if it fails to read a key's value. */
 };
 

@@ -243,6 +243,20 @@ Test(order, three_levels_grow_and_go_and_their_memory_is_counted) {
     }
 }
 
+/* Values are fetched in groups, which end after a number of keys or of their bytes. */
+Test(order, values_of_many_keys_of_any_width) {
+    static const int widths[] = {4, 31, 33, 160, 161};
+    const blitzdb_key_range range = {.struct_size = sizeof range, .flags = BLITZDB_KEYS_WITH_VALUES};
+    char key[KEY_MAX];
+    for (unsigned i = 0; i < 5 * 300; i++) {
+        snprintf(key, sizeof key, "%u%0*u", i / 300, widths[i / 300] - 1, i % 300);
+        OK(set_text(db, key, key + i % 4));
+    }
+    compare(db, 0);
+
+    compare_range(db, &range);
+}
+
 Test(order, any_block_may_be_refused) {
     for (unsigned nth = 1; refuse_in == 0; nth++) {
         refuse_in = nth;
