@@ -1,4 +1,8 @@
-// Compares ordered key scans from a random start with LMDB.
+// Compares ordered key scans from a random start with LMDB, and with a floor.
+#include <algorithm>
+
+#include <sys/mman.h>
+
 #include <blitzdb/order.h>
 
 #include "queries.h"
@@ -57,6 +61,96 @@ uint64_t Lmdb::scan(Key low, bool has_values) const {
     return answer.row;
 }
 
+// The least work for a store that keeps its values in a hash table: it reads sorted keys, and then a slot and
+// an item for each, all of which it prefetches. It has no locks, fixed sizes, a weak hash and no writes.
+class Floor {
+  public:
+    explicit Floor(uint64_t items)
+        : slot_count_(2 * items), size_(slot_count_ * sizeof(Slot) + items * sizeof(Entry)),
+          slots_(static_cast<Slot *>(
+              mmap(nullptr, size_, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0))) {
+        if (slots_ == MAP_FAILED)
+            give_up("no memory for the floor");
+        madvise(slots_, size_, MADV_HUGEPAGE);
+        entries_ = reinterpret_cast<Entry *>(slots_ + slot_count_);
+        for (uint32_t i = 0; i < items; i++) {
+            entries_[i] = {keys_.emplace_back(key_of(i)), item_of(i, items)};
+            const uint64_t hash = hash_of(keys_.back());
+            *find(home_of(hash), 0) = {tag_of(hash), i};
+        }
+        std::sort(keys_.begin(), keys_.end(), precedes);
+        for (size_t i = STRIDE; i < items; i += STRIDE)
+            separators_.push_back(keys_[i]);
+    }
+    Floor(const Floor &) = delete;
+    ~Floor() {
+        munmap(slots_, size_);
+    }
+    uint64_t scan(Key low) const;
+
+  private:
+    static constexpr size_t STRIDE = 64; // keys between two separators
+    struct Slot {
+        uint32_t tag, index; // The tag is 0 in an empty slot.
+    };
+    struct Entry {
+        Key key;
+        Item item;
+    };
+
+    static uint64_t word_of(const Key &key, size_t index) {
+        uint64_t word;
+        std::memcpy(&word, &key[8 * index], 8);
+        return word;
+    }
+    static bool precedes(const Key &a, const Key &b) {
+        const size_t index = word_of(a, 0) == word_of(b, 0);
+        return __builtin_bswap64(word_of(a, index)) < __builtin_bswap64(word_of(b, index));
+    }
+    static uint64_t hash_of(const Key &key) {
+        return mix(word_of(key, 0) * 0x9E3779B97F4A7C15u ^ word_of(key, 1));
+    }
+    static uint32_t tag_of(uint64_t hash) {
+        return static_cast<uint32_t>(hash) | 1;
+    }
+    Slot *home_of(uint64_t hash) const {
+        return &slots_[(hash >> 32) * slot_count_ >> 32];
+    }
+    Slot *find(Slot *slot, uint32_t tag) const {
+        while (slot->tag != tag)
+            slot = slot + 1 < slots_ + slot_count_ ? slot + 1 : slots_;
+        return slot;
+    }
+
+    size_t slot_count_, size_;
+    Slot *slots_;
+    Entry *entries_;
+    std::vector<Key> keys_, separators_;
+};
+
+uint64_t Floor::scan(Key low) const {
+    const size_t leaf =
+        std::upper_bound(separators_.begin(), separators_.end(), low, precedes) - separators_.begin();
+    const Key *first = &keys_[leaf * STRIDE], *end = keys_.data() + keys_.size();
+    for (const Key *key = first; key < end && key < first + STRIDE; key += 4)
+        __builtin_prefetch(key);
+    first = std::lower_bound(first, first + std::min<size_t>(STRIDE, end - first), low, precedes);
+    const size_t count = std::min<size_t>(ANSWER_ROWS, end - first);
+    uint64_t hashes[ANSWER_ROWS];
+    const Entry *found[ANSWER_ROWS];
+    for (size_t i = 0; i < count; i++)
+        __builtin_prefetch(home_of(hashes[i] = hash_of(first[i])));
+    for (size_t i = 0; i < count; i++) {
+        found[i] = &entries_[find(home_of(hashes[i]), tag_of(hashes[i]))->index];
+        __builtin_prefetch(found[i]);
+        __builtin_prefetch(&found[i]->item.note[sizeof Item::note - 1]);
+    }
+    Answer answer = {true};
+    for (size_t i = 0; i < count; i++)
+        see(&answer, &found[i]->key, sizeof(Key), &found[i]->item, sizeof(Item));
+    return answer.row;
+}
+
 uint64_t scan(const Database &db, Key low, bool has_values) {
     blitzdb_key_range range = BLITZDB_KEY_RANGE_INIT;
     range.low = &low;
@@ -80,12 +174,15 @@ void measure_order(const Wishes &wishes) {
         ours.back().fill(wishes.items);
     }
     const Lmdb lmdb(wishes.has("peers") ? wishes.items : 0);
+    const Floor floor(wishes.has("peers") ? wishes.items : 1);
     for (bool has_values : {false, true}) {
         Race race = {has_values ? "100 keys in order, with values" : "100 keys in order", 1.5, 20000};
         for (const Database &db : ours)
             if (!has_values || db.name() == "structs")
                 race.ours.push_back(
                     {db.name(), [&](uint64_t i) { return scan(db, key_of(mix(i)), has_values); }});
+        if (has_values && wishes.has("peers"))
+            race.ours.push_back({"floor", [&](uint64_t i) { return floor.scan(key_of(mix(i))); }});
         if (wishes.has("peers"))
             race.peers.push_back({"LMDB", [&](uint64_t i) { return lmdb.scan(key_of(mix(i)), has_values); }});
         run_race(wishes, race);
