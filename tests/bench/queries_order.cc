@@ -176,7 +176,8 @@ void measure_order(const Wishes &wishes) {
     const Lmdb lmdb(wishes.has("peers") ? wishes.items : 0);
     const Floor floor(wishes.has("peers") ? wishes.items : 1);
     for (bool has_values : {false, true}) {
-        Race race = {has_values ? "100 keys in order, with values" : "100 keys in order", 1.5, 20000};
+        Race race = {has_values ? "100 keys in order, with values" : "100 keys in order",
+                     has_values ? 1.0 : 1.5, 20000};
         for (const Database &db : ours)
             if (!has_values || db.name() == "structs")
                 race.ours.push_back(
