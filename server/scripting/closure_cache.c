@@ -71,7 +71,7 @@ static void read_local(struct analysis *analysis, struct bzs_slice local) {
              bzs_token_is(tokens[4], "("))
         *definition = (struct definition){tokens[1], tokens[4].data, local.data, .is_assignment = true};
     else if (bzs_token_is(tokens[2], "=") && bzs_token_is(tokens[3], "redis") &&
-             bzs_token_is(tokens[4], ".") && ends_expression(tokens[6]))
+             bzs_token_is(tokens[4], ".") && !bzs_token_is(tokens[5], ".") && ends_expression(tokens[6]))
         *definition = (struct definition){.name = tokens[1]};
     else
         return;

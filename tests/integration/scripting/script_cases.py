@@ -203,6 +203,7 @@ local a = ARGV[1] local function f() end local function g() return f() end f, a 
 local a = ARGV[1] local function f() end local function f() return a end local function g() return f() end return g()
 local a = ARGV[1] local redis = {x = function() return a end} local c = redis.x local f = function() return c() end return f()
 local a = ARGV[1] local c = redis.call and function() return a end local function f() return c() end return f()
+local a = ARGV[1] local m = setmetatable({}, {__concat = function() return function() return a end end}) local c = redis..m local function f() return c() end return f()
 local a = ARGV[1] local c = redis.call; c = function() return a end local function f() return c() end return f()
 local a = ARGV[1] local f = function() end and function() return a end local function g() return f() end return g()
 local tostring = function() return tostring(ARGV[1]) end return tostring()
