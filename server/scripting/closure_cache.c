@@ -8,6 +8,8 @@
 
 enum { DEFINITIONS_MAX = 200 }; /* Lua allows no more locals in one function. */
 enum { TOKEN_WORK = 4 };
+/* Rewriting needs another copy of the text, which must fit even into the smallest script-memory-limit. */
+enum { TEXT_SIZE_MAX = 128 * 1024 };
 
 /** A statement of the outermost block that declares a helper or an alias. */
 struct definition {
@@ -235,8 +237,9 @@ static bool compile_rewritten(lua_State *lua, struct bzs_slice text, const char 
 
 bool bzs_lua_compile_with_closure_cache(lua_State *lua, struct bzs_slice text, const char *name) {
     const int top = lua_gettop(lua);
-    const bool has_function = memmem(text.data, text.size, "function", strlen("function")) != NULL;
-    if (has_function && compile_rewritten(lua, text, name)) {
+    const bool may_rewrite =
+        text.size <= TEXT_SIZE_MAX && memmem(text.data, text.size, "function", strlen("function")) != NULL;
+    if (may_rewrite && compile_rewritten(lua, text, name)) {
         lua_replace(lua, top + 1);
         lua_settop(lua, top + 1);
         return true;

@@ -59,6 +59,13 @@ def case_helpers_are_created_once(_, client):
     expect(client.ask("EVALSHA", digest(script), 0) == 0, "the second run allocates nothing")
 
 
+def case_a_large_script_with_helpers_fits(_, client):
+    """One more copy of the text during its compilation would exceed the limit."""
+    client.ask("CONFIG", "SET", "script-memory-limit", "1mb")
+    script = "local function f() return 1 end return f() --" + "x" * 300000
+    expect(client.ask("EVAL", script, 0) == 1, "the script runs")
+
+
 def case_globals_cannot_be_assigned(_, client):
     for script in script_cases.ASSIGNING_GLOBALS:
         expect_error(client.ask("EVAL", script, 0), "Attempt to modify a readonly table")
