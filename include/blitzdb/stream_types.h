@@ -72,7 +72,8 @@ enum blitzdb_stream_flags {
     BLITZDB_STREAM_IDS_ONLY = 0x40000,
     /**
      * Takes the entries of a span from its two ends in turn: the first, the last, the second, and so on.
-     * Pending entries that are not idle long enough also take their turn. Since 0.1.2
+     * With ::BLITZDB_STREAM_REVERSE it begins with the last. A pending entry that is skipped because it has
+     * not been idle long enough still uses up a turn. Since 0.1.2
      */
     BLITZDB_STREAM_BOTH_ENDS = 0x80000,
 };

@@ -140,7 +140,10 @@ static blitzdb_status plan_move(struct bzd_editing *from, const struct bzd_reque
     if (moved->size != BZD_BLOB_MARK)
         return BLITZDB_OK;
     bzd_heap_retain(place->heap, bzd_stub_ref(moved->body));
-    /* A read view of the database assumes that a key still uses the shared blobs of its old version. */
+    /*
+     * While a read view is open, the target gets a copy. A view assumes that a shared blob is still used by
+     * the same key, and would not count it as memory that the view holds.
+     */
     if (!bzd_shard_has_views(from->subject.txn_key->shard))
         move_out->put.stub = moved->body;
     return BLITZDB_OK;

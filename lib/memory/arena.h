@@ -81,8 +81,8 @@ struct bzd_arena {
     /**
      * Table k describes regions 2^k to 2^(k+1) - 1, and is followed by the addresses of all regions up to
      * there. `bases` points to the addresses in the last table. Earlier tables are kept, because readers may
-     * still use them. Only a huge arena has the last tables, so they keep the fields that every lookup reads
-     * out of the cache line of the mutex.
+     * still use them. The end of this array is unused unless the arena is huge. It therefore also serves as
+     * padding between the mutex and the fields above, which every lookup reads.
      */
     struct bzd_region **regions[BZD_REGION_TABLES];
     /* guarded by `mutex` */

@@ -19,7 +19,9 @@ struct bzd_item {
     bool needs_blob;     /**< The item is put into a blob even if it would fit into the page. */
     uint16_t room;       /**< extra bytes for later items, if this is the first item of its tree */
     int64_t deadline_ms; /**< 0 if there is none */
-    /** If this is not NULL, the item is the blob of this stub, which gets another owner. No part is copied.
+    /**
+     * If this is not NULL, the item shares the blob of this stub, and `parts` is not copied. The page takes a
+     * reference of its own, so the caller keeps its reference.
      */
     const uint8_t *stub;
 };

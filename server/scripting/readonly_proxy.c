@@ -4,8 +4,8 @@
 #define READONLY "Attempt to modify a readonly table"
 
 /**
- * The `__newindex` of every read-only proxy. Scripts cannot access this function, so its presence also
- * identifies a script's table as a proxy.
+ * The `__newindex` of every read-only proxy. The real table of globals has it too. Scripts can access neither
+ * that table nor this function, so any table with it that a script passes is a proxy.
  */
 static int refuse_write(lua_State *lua) {
     return luaL_error(lua, READONLY);
