@@ -16,8 +16,8 @@ const char HELP[] =
     --keys uniform,zipf,hot       Zipf 0.99; one hot key in 100 operations; churn is always uniform
     --batches 1,4,16,64           keys per call; more than 1 only with the first of --keys
     --stores BlitzDB,TinyDBM,...  all that were installed; BlitzDB is always there. The name floor adds a bare
-                                  hash table, which shows what the memory allows. The name padded adds that table
-                                  with as many instructions as BlitzDB
+                                  hash table, which shows what the memory allows. The name padded adds that
+                                  table with as many instructions as BlitzDB
     --rounds 5                    measurements of each figure, of which medians are shown
     --seconds 0.15                length of a measurement
     --clock wall                  or processor, where other work disturbs
