@@ -60,8 +60,7 @@ struct bzd_edit {
     blitzdb_element element;
     uint64_t rank;
     uint64_t count;
-    /** In a list, this may be the stub of a blob that holds the element. The blob is then shared, not copied.
-     */
+    /** In a list, this may be the stub of a blob with the element, which is then shared and not copied. */
     const uint8_t *stub;
 };
 
