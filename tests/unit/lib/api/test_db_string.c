@@ -221,3 +221,23 @@ Test(db_string, refuses_what_is_missing) {
     cr_assert_eq(blitzdb_set(db, KEY, "value", 5), BLITZDB_OK);
     cr_assert_eq(blitzdb_get(db, KEY, buffer, sizeof buffer, NULL), BLITZDB_OK);
 }
+
+/* Among so many keys of one size, some share a bucket and a tag, and others are in overflow nodes. */
+Test(db_string, tells_keys_with_the_same_tag_apart) {
+    enum { KEY_COUNT = 5000 };
+    char key[KEY_MAX] = {0};
+    for (size_t key_size = 16; key_size <= 48; key_size += 32) {
+        for (uint32_t number = 0; number < KEY_COUNT; number++) {
+            memcpy(key, &number, sizeof number);
+            cr_assert_eq(blitzdb_set(db, key, key_size, &number, sizeof number), BLITZDB_OK);
+        }
+        for (uint32_t number = 0; number < 2 * KEY_COUNT; number++) {
+            uint32_t value = number;
+            size_t size;
+            memcpy(key, &number, sizeof number);
+            cr_assert_eq(blitzdb_get(db, key, key_size, &value, sizeof value, &size),
+                         number < KEY_COUNT ? BLITZDB_OK : BLITZDB_NOT_FOUND);
+            cr_assert_eq(value, number);
+        }
+    }
+}
