@@ -52,7 +52,7 @@ set(warm "^(pages|table)/|^types/value[.]|^collections/reading|^store/partition"
 # files are described for debuggers only.
 set(unwound
     "^aggregate/db_"
-    "^api/db_(combine|index|order|pop|query_del|search|aliases|read|stream_cursors|string_)"
+    "^api/order_entries|^api/db_(combine|index|order|pop|query_del|search|aliases|read|stream_cursors|string_)"
     "^index/alias"
     "^json/(parser|walk|db_json)"
     "^(order/(key_tree|orders)|geo/db_|sort/|dump/)"

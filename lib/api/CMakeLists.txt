@@ -5,6 +5,7 @@ target_sources(
             db_open.c
             db_string.c
             entry_read.c
+            order_entries.c
             db_read.c
             db_read_many.c
             db_read_packed.c

@@ -1,4 +1,6 @@
 /* Keys in order. The model is what a scan of the tables finds, sorted and filtered. */
+#include "write/core.h" /* Its parameters would shadow the `db` of db_fixture.h. */
+
 #include "base/bytes.h"
 #include "db_fixture.h"
 #include "expect.h"
@@ -255,6 +257,41 @@ Test(order, values_of_many_keys_of_any_width) {
     compare(db, 0);
 
     compare_range(db, &range);
+}
+
+static void count_locked_shards(void *count_out, const blitzdb_scan_entry *entry) {
+    const struct bzd_store *store = &db->core->store;
+    uint32_t count = 0;
+    (void)entry;
+    for (uint32_t i = 0; i < store->shard_count; i++)
+        count += store->shards[i].lock.state != 0;
+    *(uint32_t *)count_out = count;
+}
+
+/** Returns how many shards are locked while a scan passes on its last entry. */
+static uint32_t shards_locked_by_scan(size_t limit, uint32_t flags) {
+    const blitzdb_key_range range = {.struct_size = sizeof range, .flags = flags, .limit = limit};
+    uint32_t during = 0, after = 0;
+    size_t count = 0;
+    OK(blitzdb_order_scan(db, &range, count_locked_shards, &during, &count));
+    count_locked_shards(&after, NULL);
+    cr_assert(count == limit && after == 0);
+    return during;
+}
+
+Test(order, a_short_scan_locks_only_the_first_shard_and_those_of_its_keys) {
+    const uint32_t all = db->core->store.shard_count;
+    cr_assert_gt(all, 3);
+    write_numbered(300, 1, 3, true);
+    cr_assert_leq(shards_locked_by_scan(2, BLITZDB_KEYS_WITH_VALUES), 3);
+    cr_assert_eq(shards_locked_by_scan(200, BLITZDB_KEYS_WITH_VALUES), all);
+
+    OK(blitzdb_expire_at(db, "001", 3, mem_env_now_ms(disk) + 1, 0));
+    cr_assert_leq(shards_locked_by_scan(2, 0), 3);
+
+    mem_env_advance_ms(disk, 1); /* A later key, in any shard, takes the place of the expired key. */
+    cr_assert_eq(shards_locked_by_scan(2, 0), all);
+    cr_assert_leq(shards_locked_by_scan(2, BLITZDB_KEYS_WITH_EXPIRED), 3);
 }
 
 Test(order, any_block_may_be_refused) {
