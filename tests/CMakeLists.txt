@@ -87,7 +87,7 @@ function(blitzdb_add_compressed label seconds program)
 endfunction()
 
 # blitzdb_add_script(<label> <seconds> <name> <command> [argument...]): exit status 77 says that a program the
-# script needs is not there. A server holds the locks of all 128 shards when it takes over its database, and
+# script needs is not there. A server holds the locks of up to 128 shards when it takes over its database, and
 # ThreadSanitizer's search for deadlocks follows 64 at most.
 function(blitzdb_add_script label seconds name)
     blitzdb_add_test(${label} ${seconds} ${name} ${ARGN})

@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/import_marks.h"
 #include "base/stemmer.h"
+#include "jobs/processors.h"
 #include "settings/compact_limits.h"
 #include "settings/compression.h"
 
@@ -120,6 +121,7 @@ static void open_database(struct bzs_loader *loader) {
         .progress = say_progress,
         .progress_user = &report,
         .keyspaces = (uint32_t)config->databases,
+        .shard_count = bzs_shards_for_threads(bzs_thread_count(config)),
         .stem = bzs_stem,
         .codec = bzs_compression_codec(config),
     };

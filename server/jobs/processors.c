@@ -95,3 +95,16 @@ unsigned bzs_processors(const char *root) {
     unsigned folder_quota = cgroup_cpu_quota(root);
     return count < 1 ? 1 : (unsigned long)count < folder_quota ? (unsigned)count : folder_quota;
 }
+
+unsigned bzs_thread_count(const struct bzs_config *config) {
+    const unsigned wanted = config->threads > 0 ? (unsigned)config->threads : bzs_processors("");
+    return wanted > BZS_THREADS_MAX ? BZS_THREADS_MAX : wanted;
+}
+
+unsigned bzs_shards_for_threads(unsigned threads) {
+    enum { SHARDS_PER_THREAD = 16, SHARDS_MIN = 32, SHARDS_MAX = 128 };
+    unsigned shards = SHARDS_MIN;
+    while (shards < SHARDS_MAX && shards / SHARDS_PER_THREAD < threads)
+        shards *= 2;
+    return shards;
+}

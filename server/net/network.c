@@ -10,11 +10,6 @@
 #include "net/tunnel.h"
 #include "session/shared/server.h"
 
-static unsigned wanted_loops(const struct bzs_config *config) {
-    unsigned wanted = config->threads > 0 ? (unsigned)config->threads : bzs_processors("");
-    return wanted > BZS_THREADS_MAX ? BZS_THREADS_MAX : wanted;
-}
-
 static void take_mail(struct bzs_worker *worker) {
     bzs_delivery_take_mail(bzs_loop_of(worker));
 }
@@ -70,7 +65,7 @@ static void prepare_forwarding(struct bzs_server *server) {
 }
 
 enum bzs_network_result bzs_network_open(struct bzs_network *network, struct bzs_server *server) {
-    unsigned loop_count = wanted_loops(server->config);
+    unsigned loop_count = bzs_thread_count(server->config);
     *network = (struct bzs_network){.server = server};
     network->acceptor.balances = server->config->threads == 0;
     bzs_server_limit_clients(server, loop_count);

@@ -87,3 +87,9 @@ Test(processors, version_1) {
     write_file("sys/fs/cgroup/cpu/cpu.cfs_quota_us", "90000\n");
     cr_assert_eq(bzs_processors(dir.path), 1);
 }
+
+Test(processors, shards_follow_the_threads) {
+    static const unsigned cases[][2] = {{1, 32}, {2, 32}, {3, 64}, {4, 64}, {5, 128}, {BZS_THREADS_MAX, 128}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
+        cr_assert_eq(bzs_shards_for_threads(cases[i][0]), cases[i][1], "%u threads", cases[i][0]);
+}
