@@ -334,46 +334,48 @@ blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice 
 /**
  * Logs the removal of each given name that exists. Returns NOT_FOUND if none exists, or BUSY if a page is
  * shared or a field has expired. A name that is given twice is logged twice, which is harmless, because a
- * replay skips names that do not exist.
+ * replay skips names that do not exist. `found` receives the result of the search for the last name.
  */
 static __attribute__((cold)) blitzdb_status log_removals(struct bzd_editing *editing,
-                                                         const blitzdb_element names[], size_t count) {
+                                                         const blitzdb_element names[], size_t count,
+                                                         struct bzd_found *found) {
     const struct bzd_value *value = &editing->value;
     blitzdb_status status = BLITZDB_NOT_FOUND;
     for (size_t i = 0; i < count; i++) {
         const struct bzd_edit edit = removal_of(names[i].data, names[i].size);
-        struct bzd_found found;
-        const bool is_live = bzd_editing_find(editing, bzd_element_name(&names[i]), &found) != NULL;
-        if (!found.is_there)
+        const bool is_live = bzd_editing_find(editing, bzd_element_name(&names[i]), found) != NULL;
+        if (!found->is_there)
             continue;
         /* Preparing may save a rollback state that shares the pages, so sharing is checked afterwards. */
-        if ((status = bzd_editing_prepare(editing, &edit, &found)) != BLITZDB_OK)
+        if ((status = bzd_editing_prepare(editing, &edit, found)) != BLITZDB_OK)
             return status;
-        if (!is_live || bzd_place_is_shared(&found.places[0]) ||
-            (value->trees[1].root != 0 && bzd_place_is_shared(&found.places[1])))
+        if (!is_live || bzd_place_is_shared(&found->places[0]) ||
+            (value->trees[1].root != 0 && bzd_place_is_shared(&found->places[1])))
             return BLITZDB_BUSY;
     }
     return status;
 }
 
 /**
- * Removes names in place. It searches for each name twice, first to log it and then to remove it, which is
- * cheaper than copying nodes. Returns BUSY if the caller must remove the names from a copy instead.
+ * Removes names in place. It searches twice for all names but the last, first to log them and then to remove
+ * them, which is cheaper than copying nodes. Returns BUSY if the caller must remove the names from a copy
+ * instead.
  */
 static __attribute__((cold)) blitzdb_status remove_in_place(struct bzd_editing *editing,
                                                             const blitzdb_element names[], size_t count) {
     struct bzd_value *value = &editing->value;
     struct bzd_record record;
-    blitzdb_status status = log_removals(editing, names, count);
+    struct bzd_found found;
+    blitzdb_status status = log_removals(editing, names, count, &found);
     if (status == BLITZDB_OK)
         status = bzd_editing_begin_in_place(editing, &record);
     if (status != BLITZDB_OK)
         return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
-    for (size_t i = 0; i < count; i++) {
+    /* The last name is removed first, while the result of its search is still valid. */
+    for (size_t i = count; i-- > 0;) {
         const struct bzd_edit edit = removal_of(names[i].data, names[i].size);
-        struct bzd_found found;
-        editing->outcome.removed += bzd_value_can_apply(value, &edit, &found) &&
-                                    value->type->apply(value->trees, &edit, &found) == BLITZDB_OK;
+        const bool is_there = i + 1 == count ? found.is_there : bzd_value_can_apply(value, &edit, &found);
+        editing->outcome.removed += is_there && value->type->apply(value->trees, &edit, &found) == BLITZDB_OK;
     }
     return bzd_editing_end_in_place(editing, &record, BLITZDB_OK);
 }
