@@ -5,9 +5,9 @@
 #include "strings/simd.h"
 
 /*
- * The masks for unpacking registers. Three packed bytes hold four registers. The code first widens each such
- * group to 32 bits. It then moves the upper two registers up by 4 bits, and every second register up by 2
- * more bits. Packing does the reverse.
+ * The masks for unpacking registers. Three packed bytes hold four registers. The portable code widens each
+ * such group to 32 bits. It then moves the upper two registers up by 4 bits, and every second register up by
+ * 2 more bits. Packing does the reverse.
  */
 static const uint64_t low_pairs = 0x00000FFF00000FFF, low_registers = 0x003F003F003F003F;
 
@@ -15,12 +15,13 @@ static const uint64_t low_pairs = 0x00000FFF00000FFF, low_registers = 0x003F003F
 BZD_WITH_AVX2 static void merge_with_avx2(uint8_t *registers, const uint8_t *packed) {
     /* Each half is loaded from four bytes before its groups, so that no load passes the end. */
     const __m256i groups =
-        _mm256_broadcastsi128_si256(_mm_setr_epi8(4, 5, 6, -1, 7, 8, 9, -1, 10, 11, 12, -1, 13, 14, 15, -1));
+        _mm256_broadcastsi128_si256(_mm_setr_epi8(4, 5, 5, 6, 7, 8, 8, 9, 10, 11, 11, 12, 13, 14, 14, 15));
     for (size_t i = 0; i < BLITZDB_HYPERLOGLOG_REGISTERS; i += 32, packed += 24) {
         __m256i halves = _mm256_loadu2_m128i((const void *)(packed + 8), (const void *)(packed - 4));
-        bzd_wide bits = (bzd_wide)_mm256_shuffle_epi8(halves, groups);
-        bits = (bits & low_pairs) | (bits & low_pairs << 12) << 4;
-        bits = (bits & low_registers) | (bits & low_registers << 6) << 2;
+        /* Each 16-bit word gets two registers, and the multiplication moves them to its upper 12 bits. */
+        bzd_wide bits = (bzd_wide)_mm256_mullo_epi16(_mm256_shuffle_epi8(halves, groups),
+                                                     _mm256_set1_epi32(1 << 16 | 16));
+        bits = (bits >> 4 & low_registers) | (bits >> 2 & low_registers << 8);
         void *to = registers + i;
         _mm256_storeu_si256(to, _mm256_max_epu8(_mm256_loadu_si256(to), (__m256i)bits));
     }
@@ -31,10 +32,11 @@ BZD_WITH_AVX2 static void pack_with_avx2(const uint8_t *registers, uint8_t *pack
         _mm256_broadcastsi128_si256(_mm_setr_epi8(0, 1, 2, 4, 5, 6, 8, 9, 10, 12, 13, 14, -1, -1, -1, -1));
     const __m256i without_gap = _mm256_setr_epi32(0, 1, 2, 4, 5, 6, 3, 7);
     for (size_t i = 0; i < BLITZDB_HYPERLOGLOG_REGISTERS; i += 32, packed += 24) {
-        bzd_wide bits = (bzd_wide)_mm256_loadu_si256((const void *)(registers + i));
-        bits = (bits & low_registers) | (bits >> 2 & low_registers << 6);
-        bits = (bits & low_pairs) | (bits >> 4 & low_pairs << 12);
-        __m256i bytes = _mm256_permutevar8x32_epi32(_mm256_shuffle_epi8((__m256i)bits, groups), without_gap);
+        /* The first multiplication joins two registers into 12 bits, and the second joins two such pairs. */
+        __m256i bits = _mm256_loadu_si256((const void *)(registers + i));
+        bits = _mm256_maddubs_epi16(bits, _mm256_set1_epi16(64 << 8 | 1));
+        bits = _mm256_madd_epi16(bits, _mm256_set1_epi32(4096 << 16 | 1));
+        __m256i bytes = _mm256_permutevar8x32_epi32(_mm256_shuffle_epi8(bits, groups), without_gap);
         _mm_storeu_si128((void *)packed, _mm256_castsi256_si128(bytes));
         _mm_storel_epi64((void *)(packed + 16), _mm256_extracti128_si256(bytes, 1));
     }

@@ -23,7 +23,7 @@ enum { BZD_HLL_INDEX_BITS = 14, BZD_HLL_REST_BITS = 64 - BZD_HLL_INDEX_BITS };
  */
 void bzd_hll_registers_merge(uint8_t *registers, const uint8_t *packed);
 
-/** Writes the registers in the dense encoding. */
+/** Writes the registers in the dense encoding. Each register must be below 64. */
 void bzd_hll_registers_pack(const uint8_t *registers, uint8_t *packed);
 
 /** Returns the estimate, which is not negative. */
