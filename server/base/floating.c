@@ -10,12 +10,13 @@
 #include "base/decimal.h"
 
 /**
- * Parses a decimal number of up to 15 characters, with or without a point. The dividend and the divisor are
- * exact as doubles, so the result is rounded correctly.
+ * Parses a decimal number of up to 18 characters, such as a timestamp in microseconds. The result is correct
+ * because it is rounded only once. An integer is rounded by its conversion to a double. A number with a
+ * fraction is rounded by the division, and is accepted only if its digits are exact as a double.
  */
 static bool parse_short(struct bzs_slice text, double *number_out) {
     size_t first = text.size > 0 && text.data[0] == '-' ? 1 : 0;
-    if (text.size == first || text.size - first > 15)
+    if (text.size == first || text.size - first > 18)
         return false;
     int64_t digits = 0;
     int64_t divisor = 0;
@@ -29,6 +30,8 @@ static bool parse_short(struct bzs_slice text, double *number_out) {
             return false;
         }
     }
+    if (divisor > 1 && digits > INT64_C(1) << 53)
+        return false;
     double magnitude = divisor > 1 ? (double)digits / (double)divisor : (double)digits;
     *number_out = first > 0 ? -magnitude : magnitude;
     return true;

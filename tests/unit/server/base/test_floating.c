@@ -4,6 +4,7 @@
 #include <criterion/criterion.h>
 #include <math.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 static struct bzs_slice slice_of(const char *text) {
@@ -67,6 +68,22 @@ Test(floating, round_trip) {
             is_right &= reads_back(ldexp(1 + (double)(random >> 12) * 0x1p-52, exponent));
         }
         cr_assert(is_right, "2^%d", exponent);
+    }
+}
+
+/* Decimals of 15 to 20 characters, with a point at any place or without one, parse as in strtod(). */
+Test(floating, long_decimals_are_rounded_once) {
+    uint64_t random = 1;
+    for (size_t round = 0; round < 20000; round++) {
+        char text[21] = {0};
+        const size_t size = 15 + round % 6, point = 1 + round / 6 % size;
+        double number = 0;
+        for (size_t i = 0; i < size; i++) {
+            random = random * 6364136223846793005 + 1;
+            text[i] = "0123456789."[i == point ? 10 : (random >> 33) % 10];
+        }
+        if (!bzs_parse_double(slice_of(text), &number) || number != strtod(text, NULL))
+            cr_assert_fail("%s", text);
     }
 }
 
