@@ -29,22 +29,26 @@ struct worker {
     struct bzd_thread thread;
 };
 
-/** Writes both accounts of a worker atomically, and sometimes pauses in between. */
-static void transfer(struct worker *worker) {
+/**
+ * Rewrites the first `count` accounts of a worker atomically, and sometimes pauses in between. If that is
+ * only one account, it is only renamed, and no key that a scan can find is locked while it is missing.
+ */
+static void rewrite(struct worker *worker, size_t count) {
     const struct name old[] = {worker->names[0], worker->names[1]}, *names = worker->names;
-    if (rng_below(&worker->rng, 4) == 0)
-        worker->names[rng_below(&worker->rng, ACCOUNTS_EACH)].suffix++;
+    if (count == 1 || rng_below(&worker->rng, 4) == 0)
+        worker->names[rng_below(&worker->rng, count)].suffix++;
     const blitzdb_key keys[] = {{&old[0], sizeof *old, 0},
-                                {&old[1], sizeof *old, 0},
                                 {&names[0], sizeof *old, 0},
+                                {&old[1], sizeof *old, 0},
                                 {&names[1], sizeof *old, 0}};
-    const blitzdb_section_options options = {.struct_size = sizeof options, .keys = keys, .key_count = 4};
+    const blitzdb_section_options options = {
+        .struct_size = sizeof options, .keys = keys, .key_count = 2 * count};
     blitzdb_section *section = NULL;
     blitzdb *handle = NULL;
-    worker->balance++;
+    worker->balance += count == ACCOUNTS_EACH;
     check(blitzdb_section_begin(db, &options, &section), "begin");
     check(blitzdb_section_handle(section, 0, &handle), "handle");
-    for (unsigned i = 0; i < ACCOUNTS_EACH; i++) {
+    for (size_t i = 0; i < count; i++) {
         const int64_t amount = i == 0 ? worker->balance : -worker->balance;
         if (old[i].suffix != names[i].suffix)
             check(blitzdb_del(handle, &old[i], sizeof *old), "delete");
@@ -75,7 +79,7 @@ static void audit(size_t limit) {
 static void work(void *user) {
     struct worker *worker = user;
     for (unsigned round = 0; round < ROUNDS; round++) {
-        transfer(worker);
+        rewrite(worker, 1 + rng_below(&worker->rng, ACCOUNTS_EACH));
         audit(round % 2 == 0 ? ACCOUNTS : 0);
     }
 }

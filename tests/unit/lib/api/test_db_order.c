@@ -280,8 +280,11 @@ static uint32_t shards_locked_by_scan(size_t limit, uint32_t flags) {
 }
 
 Test(order, a_short_scan_locks_only_the_first_shard_and_those_of_its_keys) {
-    const uint32_t all = db->core->store.shard_count;
-    cr_assert_gt(all, 3);
+    blitzdb_options options = fixture_options();
+    const uint32_t all = options.shard_count = 256;
+    OK(blitzdb_close(db));
+    OK(blitzdb_open(NULL, &options, &db));
+    OK(blitzdb_order_set(db, BLITZDB_ORDER_ON));
     write_numbered(300, 1, 3, true);
     cr_assert_leq(shards_locked_by_scan(2, BLITZDB_KEYS_WITH_VALUES), 3);
     cr_assert_eq(shards_locked_by_scan(200, BLITZDB_KEYS_WITH_VALUES), all);
