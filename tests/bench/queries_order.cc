@@ -33,7 +33,7 @@ class Lmdb {
         mdb_txn_abort(txn_);
         mdb_env_close(environment_.env);
     }
-    uint64_t scan(Key low, bool has_values) const;
+    uint64_t scan(Key low, size_t rows, bool has_values) const;
 
   private:
     Environment environment_;
@@ -46,12 +46,12 @@ void see(void *user, const void *key, size_t key_size, const void *value, size_t
                                      (value_size > 0 ? digest(value, value_size) : 0));
 }
 
-uint64_t Lmdb::scan(Key low, bool has_values) const {
+uint64_t Lmdb::scan(Key low, size_t rows, bool has_values) const {
     check(mdb_txn_renew(txn_));
     check(mdb_cursor_renew(txn_, cursor_));
     Answer answer = {true};
     MDB_val key = {sizeof low, &low}, value = {};
-    for (uint64_t i = 0; i < ANSWER_ROWS; i++) {
+    for (uint64_t i = 0; i < rows; i++) {
         if (mdb_cursor_get(cursor_, &key, has_values ? &value : nullptr, i == 0 ? MDB_SET_RANGE : MDB_NEXT) !=
             0)
             break;
@@ -86,7 +86,7 @@ class Floor {
     ~Floor() {
         munmap(slots_, size_);
     }
-    uint64_t scan(Key low) const;
+    uint64_t scan(Key low, size_t rows) const; // at most ANSWER_ROWS
 
   private:
     static constexpr size_t STRIDE = 64; // keys between two separators
@@ -128,14 +128,14 @@ class Floor {
     std::vector<Key> keys_, separators_;
 };
 
-uint64_t Floor::scan(Key low) const {
+uint64_t Floor::scan(Key low, size_t rows) const {
     const size_t leaf =
         std::upper_bound(separators_.begin(), separators_.end(), low, precedes) - separators_.begin();
     const Key *first = &keys_[leaf * STRIDE], *end = keys_.data() + keys_.size();
     for (const Key *key = first; key < end && key < first + STRIDE; key += 4)
         __builtin_prefetch(key);
     first = std::lower_bound(first, first + std::min<size_t>(STRIDE, end - first), low, precedes);
-    const size_t count = std::min<size_t>(ANSWER_ROWS, end - first);
+    const size_t count = std::min<size_t>(rows, end - first);
     uint64_t hashes[ANSWER_ROWS];
     const Entry *found[ANSWER_ROWS];
     for (size_t i = 0; i < count; i++)
@@ -151,11 +151,11 @@ uint64_t Floor::scan(Key low) const {
     return answer.row;
 }
 
-uint64_t scan(const Database &db, Key low, bool has_values) {
+uint64_t scan(const Database &db, Key low, size_t rows, bool has_values) {
     blitzdb_key_range range = BLITZDB_KEY_RANGE_INIT;
     range.low = &low;
     range.low_size = sizeof low;
-    range.limit = ANSWER_ROWS;
+    range.limit = rows;
     range.flags = has_values ? BLITZDB_KEYS_WITH_VALUES : 0;
     Answer answer = {true};
     auto visit = [](void *user, const blitzdb_scan_entry *entry) {
@@ -164,6 +164,16 @@ uint64_t scan(const Database &db, Key low, bool has_values) {
     must(blitzdb_order_scan(db, &range, visit, &answer, nullptr));
     return answer.row;
 }
+
+struct Range {
+    const char *name;
+    size_t rows;
+    bool has_values;
+    double goal;
+};
+constexpr Range RANGES[] = {{"100 keys in order", ANSWER_ROWS, false, 1.5},
+                            {"100 keys in order, with values", ANSWER_ROWS, true, 1},
+                            {"10 keys in order, with values", 10, true, 1}};
 
 } // namespace
 
@@ -175,17 +185,19 @@ void measure_order(const Wishes &wishes) {
     }
     const Lmdb lmdb(wishes.has("peers") ? wishes.items : 0);
     const Floor floor(wishes.has("peers") ? wishes.items : 1);
-    for (bool has_values : {false, true}) {
-        Race race = {has_values ? "100 keys in order, with values" : "100 keys in order",
-                     has_values ? 1.0 : 1.5, 20000};
+    for (const Range &range : RANGES) {
+        const size_t rows = range.rows;
+        const bool has_values = range.has_values;
+        Race race = {range.name, range.goal, 20000};
         for (const Database &db : ours)
             if (!has_values || db.name() == "structs")
                 race.ours.push_back(
-                    {db.name(), [&](uint64_t i) { return scan(db, key_of(mix(i)), has_values); }});
+                    {db.name(), [&](uint64_t i) { return scan(db, key_of(mix(i)), rows, has_values); }});
         if (has_values && wishes.has("peers"))
-            race.ours.push_back({"floor", [&](uint64_t i) { return floor.scan(key_of(mix(i))); }});
+            race.ours.push_back({"floor", [&](uint64_t i) { return floor.scan(key_of(mix(i)), rows); }});
         if (wishes.has("peers"))
-            race.peers.push_back({"LMDB", [&](uint64_t i) { return lmdb.scan(key_of(mix(i)), has_values); }});
+            race.peers.push_back(
+                {"LMDB", [&](uint64_t i) { return lmdb.scan(key_of(mix(i)), rows, has_values); }});
         run_race(wishes, race);
     }
 }

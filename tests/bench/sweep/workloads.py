@@ -89,6 +89,7 @@ def keyspace() -> Iterator[Workload]:
     yield row("randomkey", lambda s: "RANDOMKEY")
     row = partial(Workload, "generic", size=100, unit="elements", fill=in_chunks("RPUSH list", lambda n: str(n * 7919 % 1009)))
     yield row("sort", lambda s: "SORT list LIMIT 0 20", **HEAVY)
+    yield row("sort-get", lambda s: "SORT list BY nosort LIMIT 0 10 GET # GET object:*", **HEAVY)
     yield row("dump", lambda s: "DUMP list", **HEAVY)
 
 
@@ -157,6 +158,7 @@ def sorted_sets() -> Iterator[Workload]:
         yield row("zrank", lambda s: f"ZRANK board player:{s.any}")
         yield row("zrange-10", lambda s: "ZRANGE board 0 9 REV WITHSCORES")
         yield row("zadd-zpopmin", lambda s: [f"ZADD board {s.beyond} player:{s.beyond}", "ZPOPMIN board"])
+    yield row("zadd-zrem-3", lambda s: [f"ZADD board {s.any} a {s.any} b {s.any} c", "ZREM board a b c"], pipeline=4)
     yield row("zadd-10", lambda s: "ZADD board " + " ".join(f"{s.any} player:{s.any}" for _ in range(10)), pipeline=4)
     row = partial(Workload, "sorted-set", size=1000, unit="members", fill=in_chunks("ZADD board", lambda n: f"{n} {n}{LONG}"))
     yield row("zadd-3-long", lambda s: "ZADD board " + " ".join(f"{s.any} {s.any}{LONG}" for _ in range(3)), pipeline=4)
@@ -261,6 +263,7 @@ def administration() -> Iterator[Workload]:
                    subscriptions=each(lambda n: "SUBSCRIBE quiet"), **HEAVY)
     row = partial(Workload, "server", size=1000, unit="keys", fill=KEYS, pipeline=4)
     yield row("dbsize", lambda s: "DBSIZE")
+    yield row("swapdb", lambda s: "SWAPDB 1 2")
     yield row("info", lambda s: "INFO")
     yield row("config-get", lambda s: "CONFIG GET maxclients")
     yield row("memory-usage", lambda s: f"MEMORY USAGE key:{s.any}", pipeline=16)
