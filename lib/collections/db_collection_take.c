@@ -20,7 +20,9 @@ static blitzdb_status find_ranks(const struct bzd_value *value, const blitzdb_ra
 static blitzdb_status take_ranks(struct bzd_editing *editing, const struct bzd_request *request,
                                  const struct bzd_rank_range *ranks) {
     blitzdb_status status = BLITZDB_OK;
-    if (request->results.see != NULL)
+    if (request->results.see != NULL && ranks->count == 1 && editing->value.type == &bzd_type_list)
+        status = bzd_editing_keep_list_element(editing, ranks->rank);
+    else if (request->results.see != NULL)
         status = bzd_rank_range_show(&editing->value, ranks, bzd_editing_keep, editing);
     return status == BLITZDB_OK ? bzd_editing_cut(editing, ranks->rank, ranks->count, true) : status;
 }

@@ -34,6 +34,7 @@ struct bzd_editing {
      */
     struct bzd_value value;
     bool has_read_view;      /**< `value` is retained, so edits copy the pages that they change. */
+    bool has_taken_blob;     /**< `taken` is empty, and `taken_room` holds the stub of a retained blob. */
     struct bzd_buffer edits; /**< the encoded edits so far, if they are logged */
     /** If this is not NULL, a COPY_ELEMENT record that names this key is logged instead of the edits. */
     const struct bzd_txn_key *source;
@@ -74,6 +75,12 @@ const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_
  * that returns a status.
  */
 int bzd_editing_keep(void *editing, const blitzdb_element *element);
+/**
+ * Keeps the element at a rank of a list, as the only element that the call passes to its caller. If the
+ * element is in a blob, the subject has `is_all`, and no read view is open, it retains the blob and sets
+ * `has_taken_blob`. Otherwise it copies the element into `taken`.
+ */
+blitzdb_status bzd_editing_keep_list_element(struct bzd_editing *editing, uint64_t rank);
 
 /**
  * Applies an edit, like the function `apply` in types/type.h. With `is_last`, the caller promises that no

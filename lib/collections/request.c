@@ -30,6 +30,17 @@ static inline blitzdb_status run(const struct bzd_request *request, struct bzd_e
     return bzd_editing_end(editing, status == BLITZDB_OK ? request->run(editing, request) : status);
 }
 
+/** Passes the list element in a retained blob to the caller if `status` is OK, and releases the blob. */
+static __attribute__((cold, noinline)) void
+deliver_blob(const struct bzd_results *results, const struct bzd_editing *editing, blitzdb_status status) {
+    struct bzd_heap *heap = &editing->core->store.heap;
+    struct bzd_decoded decoded;
+    bzd_type_decode_name(bzd_cell_bytes(heap, editing->taken_room, BZD_BLOB_MARK), &decoded);
+    if (status == BLITZDB_OK)
+        (void)results->see(results->user, &decoded.element);
+    bzd_heap_release_blobs(heap, &(uint8_t){BZD_BLOB_MARK}, 1, editing->taken_room);
+}
+
 /** Passes the results to the caller if `status` is OK, frees the taken elements, and returns `status`. */
 static blitzdb_status deliver(const struct bzd_request *request, struct bzd_editing *editing,
                               blitzdb_status status) {
@@ -42,6 +53,8 @@ static blitzdb_status deliver(const struct bzd_request *request, struct bzd_edit
         bzd_edits_show(&editing->taken, status == BLITZDB_OK ? results->see : NULL, results->user);
         bzd_editing_free_taken(editing);
     }
+    if (editing->has_taken_blob)
+        deliver_blob(results, editing, status);
     /*
      * Free more of the heap's dropped blocks (pages/heap.h) than this call can have allocated, so that memory
      * stays bounded even without maintenance.
