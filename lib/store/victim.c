@@ -7,6 +7,7 @@
 enum {
     BUCKETS_MAX = 64,        /* the buckets that one search reads under one lock: about 400 entries */
     BUCKET_ENTRIES_MAX = 64, /* read from one bucket; any further entries are skipped */
+    BUCKETS_AHEAD = 6,       /* prefetched by a volatile policy, which skips buckets */
     TTL_VICTIMS = 4,         /* the most victims taken from one sample, which is an eighth of it */
     DRAWS_MAX = 4,           /* the most random keyspaces that one search tries */
 };
@@ -106,6 +107,7 @@ static bool skip_to_expiring(struct looking *looking, uint32_t *bucket) {
     looking->buckets_left -= distance;
     *bucket = (*bucket + distance) % table->bucket_count;
     looking->has_expiring = false;
+    bzd_table_prefetch_buckets(table, *bucket + 2, *bucket + 2 + BUCKETS_AHEAD);
     bzd_table_visit_bucket(table, *bucket, prefetch_entry, looking);
     if (distance == 0 && *bucket + 1 < table->bucket_count) /* The next bucket is likely to be read too. */
         bzd_table_visit_bucket(table, *bucket + 1, prefetch_entry, looking);
