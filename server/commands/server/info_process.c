@@ -2,6 +2,7 @@
  * @file
  * @brief Sections of INFO about the process: Server, Replication, CPU, and what is not here.
  */
+#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -12,10 +13,12 @@
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
 
-/** Path of the running program; empty if the system does not tell. */
-static void find_program(char *path_out, size_t size) {
-    ssize_t length = readlink("/proc/self/exe", path_out, size - 1);
-    path_out[length > 0 ? length : 0] = '\0';
+/** The path of the running program. It is empty if the system does not tell. */
+static char program[512];
+
+static void find_program(void) {
+    const ssize_t length = readlink("/proc/self/exe", program, sizeof(program) - 1);
+    program[length > 0 ? length : 0] = '\0';
 }
 
 /** Adds the line of a TCP listener, which names each address of the setting `bind`. */
@@ -39,10 +42,10 @@ static void put_listeners(const struct bzs_server *server, struct bzs_reply *tex
 }
 
 void bzs_info_put_process(const struct bzs_server *server, int64_t now_ms, struct bzs_reply *text) {
-    char program[512];
+    static pthread_once_t found_program = PTHREAD_ONCE_INIT;
     int tls_port = (int)server->config->tls.port;
     int64_t uptime_s = bzs_server_uptime_s(server);
-    find_program(program, sizeof(program));
+    pthread_once(&found_program, find_program);
     bzs_info_put(text, "redis_git_sha1:00000000\r\nredis_git_dirty:0\r\nredis_build_id:0\r\n");
     bzs_info_put(text, "monotonic_clock:POSIX clock_gettime\r\nmultiplexing_api:epoll\r\n");
     bzs_info_put(text, "atomicvar_api:c11-builtin\r\ngcc_version:%d.%d.%d\r\n", __GNUC__, __GNUC_MINOR__,

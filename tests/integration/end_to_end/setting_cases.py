@@ -109,6 +109,14 @@ def case_long_path_of_config(program):
             expect(info["config_file"] == config and "io_threads_active" in info, "INFO: %r" % info)
 
 
+def case_executable_in_info(program):
+    """INFO names the running program each time, although the server looks the path up only once."""
+    with stopped_at_end(ServerProcess(program)) as server:
+        client = Client(server)
+        running = os.readlink("/proc/%s/exe" % client.info("server")["process_id"])
+        expect(client.info("server")["executable"] == running, "INFO does not name " + running)
+
+
 def case_rename_command(program):
     """A renamed command answers to its new name only, a removed one to none; a wrong renaming stops the start."""
     with Files() as files:
@@ -367,6 +375,7 @@ ON_THEIR_OWN = [
     case_config_set,
     case_config_rewrite_without_file,
     case_long_path_of_config,
+    case_executable_in_info,
     case_rename_command,
     case_check_config,
     case_log_of_a_life,
