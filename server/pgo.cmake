@@ -41,6 +41,14 @@ foreach(name IN ITEMS PKG_CONFIG_PATH PKG_CONFIG_LIBDIR PKG_CONFIG_SYSROOT_DIR C
 endforeach()
 file(CONFIGURE OUTPUT ${folder}/settings.cmake CONTENT "@settings@" @ONLY)
 
+# On x86, a profile makes gcc copy and clear memory with `rep` instructions, which are slower than the C library.
+include(CheckCCompilerFlag)
+check_c_compiler_flag(-mstringop-strategy=libcall BLITZDB_HAS_STRINGOP_STRATEGY)
+set(machine_flags "")
+if(BLITZDB_HAS_STRINGOP_STRATEGY)
+    set(machine_flags -mstringop-strategy=libcall)
+endif()
+
 add_custom_command(
     TARGET blitzdb-server
     POST_BUILD
@@ -48,6 +56,6 @@ add_custom_command(
         ${CMAKE_COMMAND} -Dsource=${PROJECT_SOURCE_DIR} -Dfolder=${folder} -Dgenerator=${CMAKE_GENERATOR}
         -Dc_flags=${CMAKE_C_FLAGS} -Dlinker_flags=${CMAKE_EXE_LINKER_FLAGS_RELEASE} -Dpython=${Python3_EXECUTABLE}
         -Dtraining=${training} -Dprogram=$<TARGET_FILE:blitzdb-server> -Dis_required=${BLITZDB_REQUIRE_FEATURES}
-        -P ${CMAKE_CURRENT_SOURCE_DIR}/pgo_build.cmake
+        -Dmachine_flags=${machine_flags} -P ${CMAKE_CURRENT_SOURCE_DIR}/pgo_build.cmake
     COMMENT "Optimizing blitzdb-server with a profile, which takes a few minutes (-DBLITZDB_PGO=OFF skips this)"
     VERBATIM)

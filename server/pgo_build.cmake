@@ -50,9 +50,16 @@ if(NOT failure AND NOT profiles MATCHES "blitzdb-server[.]dir")
     set(failure "the training has left no profile, perhaps because a toolchain file overrides CMAKE_C_FLAGS")
 endif()
 
-# By default, gcc optimizes for size whatever the training has run rarely or never, which would slow other workloads down.
 message(STATUS "PGO step 3 of 3: building the optimized server")
-build_server("-fprofile-use -fprofile-partial-training --param=hot-bb-count-ws-permille=1000 -Wno-missing-profile -flto=auto")
+string(JOIN " " flags -fprofile-use -Wno-missing-profile -flto=auto -fno-plt ${machine_flags}
+    # By default, gcc optimizes for size whatever the training has run rarely or never, which would slow other workloads down.
+    -fprofile-partial-training --param=hot-bb-count-ws-permille=1000
+    # A script runs more code than the instruction cache holds, and most loops are short. Duplicated code only adds misses.
+    -fno-unroll-loops -fno-peel-loops -fno-split-loops -fno-unswitch-loops -fno-tracer -fno-split-paths -fno-align-jumps
+    # A command passes through many small functions. Inlining them lets the processor fetch its code in sequence.
+    --param=max-inline-insns-auto=200 --param=max-inline-insns-single=400 --param=inline-min-speedup=2
+    --param=inline-unit-growth=200 --param=large-function-growth=400)
+build_server("${flags}")
 
 execute_process(COMMAND ${program} --version OUTPUT_VARIABLE expected)
 string(REPLACE "-pgo" "+pgo" expected "${expected}")

@@ -13,6 +13,9 @@ foreach(source IN LISTS sources)
     endif()
 endforeach()
 
+# Scripts call LuaJIT many times for each command. Without the procedure linkage table, each call saves a jump.
+target_compile_options(blitzdb_server_core PRIVATE $<$<CONFIG:Release>:-fno-plt>)
+
 # The system maps a program in pieces of 64 KiB. Features that a server may never use are therefore linked side by side,
 # instead of between the files that every server runs.
 set(optional "[.]dir[./]+(commands|scripting|sharding|backup|aggregate|check|collections|dump|expression|geo|history|json")
