@@ -1,9 +1,11 @@
 #!/usr/bin/python3
 """Compares scripts with Redis and Valkey: processor time, scaling to two threads, and the cost of an endless script.
 
-    bench_scripts.py --server BLITZDB_SERVER --redis PROGRAM [--valkey PROGRAM] [--parts cpu,threads,endless]
+    bench_scripts.py --server BLITZDB_SERVER --redis PROGRAM [--valkey PROGRAM] [--floor NETWORK_FLOOR]
+                     [--parts cpu,threads,endless]
 
-cpu      processor time of the server for an EVALSHA; the servers take turns, medians of the rounds
+cpu      processor time of the server for an EVALSHA; the servers take turns, medians of the rounds. The floor gets
+         the same requests, and the ratio leaves it out.
 threads  scripts a second on different keys. The requests are made beforehand and not answered (CLIENT REPLY OFF),
          so that the client leaves two processors to the server.
 endless  p99 of the SETs of another client, which sends one every 0.2 ms, before and while a script loops
@@ -13,6 +15,7 @@ Needs redis-benchmark and the module redis.
 
 import argparse
 import contextlib
+import hashlib
 import socket
 import statistics
 from concurrent.futures import ThreadPoolExecutor
@@ -22,7 +25,7 @@ from time import monotonic
 
 import redis
 from bench_collections import ANY, cpu_us, print_head, print_row, running
-from server_peers import known_commands
+from server_peers import RESP_PEERS, known_commands
 
 KEYS = 10000
 # A script, the arguments after its SHA, and Lua code that creates the data for a number `n`.
@@ -51,6 +54,8 @@ ENDLESS = {
 def prepare(server, title, count):
     """Creates the data for `count` calls, and returns the command."""
     text, arguments, making = SCRIPTS[title]
+    if server.name == "floor":
+        return f"EVALSHA {hashlib.sha1(text.encode()).hexdigest()} {arguments}"
     with redis.Redis(port=server.port) as client:
         client.flushall()
         pipeline = client.pipeline(transaction=False)
@@ -69,7 +74,9 @@ def measure_cpu(options, names):
                 rounds = [[cpu_us(server, f"-P {pipeline} {prepare(server, title, count)}", span, count)
                            for server in servers]
                           for _ in range(options.rounds)]
-                print_row(f"{title}, pipeline {pipeline}", [statistics.median(column) for column in zip(*rounds)])
+                times = [statistics.median(column) for column in zip(*rounds)]
+                best_peer = min(time for name, time in zip(names, times) if name in RESP_PEERS)
+                print_row(f"{title}, pipeline {pipeline}", times, times[0] / best_peer)
 
 
 def pour(link, requests, times):
@@ -126,11 +133,11 @@ def measure_endless(options, _names):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    for name in "server", "redis", "valkey":
-        parser.add_argument(f"--{name}", required=name != "valkey", type=lambda path: str(Path(path).absolute()))
+    for name in "server", "redis", "valkey", "floor":
+        parser.add_argument(f"--{name}", required=name in ("server", "redis"), type=lambda path: str(Path(path).absolute()))
     parser.add_argument("--parts", default="cpu,threads,endless")
     parser.add_argument("--rounds", type=int, default=5)
-    parser.set_defaults(memcached=None, floor=None, dir=None)
+    parser.set_defaults(memcached=None, dir=None)
     options = parser.parse_args()
     parts = {"cpu": measure_cpu, "threads": measure_threads, "endless": measure_endless}
     for part in options.parts.split(","):

@@ -153,7 +153,8 @@ case $wanted in
     exit
     ;;
 --scripts)
-    /usr/bin/python3 tests/bench/bench_scripts.py --server "$build/bin/blitzdb-server" --redis "$redis" >"$results/scripts.md"
+    /usr/bin/python3 tests/bench/bench_scripts.py --server "$build/bin/blitzdb-server" --redis "$redis" \
+        --floor "$build/bin/network_floor" >"$results/scripts.md"
     cat "$results/scripts.md"
     exit
     ;;

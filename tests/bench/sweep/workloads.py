@@ -187,6 +187,8 @@ def lists() -> Iterator[Workload]:
     yield row("rpush-blpop", lambda s: [f"RPUSH list job:{s.beyond}", "BLPOP list 5"])
     yield row("lrange", lambda s: "LRANGE list 0 -1", **HEAVY)
     yield row("lpos", lambda s: f"LPOS list job:{s.any}", pipeline=4)
+    row = partial(Workload, "list", size=20000, unit="bytes", fill=lambda size: [("RPUSH", "list", noise(size))] * 10)
+    yield row("rpush-lpop-large", lambda s: [("RPUSH", "list", noise(s.size)), "LPOP list"], **HEAVY)
 
 
 def streams() -> Iterator[Workload]:
