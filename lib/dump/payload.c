@@ -147,12 +147,16 @@ static inline void put_raw_string(struct bzd_rdb_payload *payload, const void *d
     }
 }
 
-void bzd_rdb_put_string(struct bzd_rdb_payload *payload, const void *data, size_t size) {
+static inline void put_string(struct bzd_rdb_payload *payload, const void *data, size_t size) {
     int64_t number = 0;
     if (bzd_rdb_is_integer(bzd_slice_of(data, size), &number) && number == (int32_t)number)
         put_integer(payload, (int32_t)number);
     else
         put_raw_string(payload, data, size);
+}
+
+void bzd_rdb_put_string(struct bzd_rdb_payload *payload, const void *data, size_t size) {
+    put_string(payload, data, size);
 }
 
 void bzd_rdb_payload_begin_as(struct bzd_rdb_payload *payload, enum bzd_rdb_encoding encoding,
@@ -245,6 +249,18 @@ static void put_names(struct bzd_rdb_payload *payload, const struct bzd_tree *tr
     } while (payload->data != NULL && bzd_place_step(&place, false));
 }
 
+/** Writes all fields of a hash that is not empty, and in which no field has an expiry. */
+static void put_fields(struct bzd_rdb_payload *payload, const struct bzd_tree *tree) {
+    struct bzd_place place;
+    bzd_place_at_rank(&place, tree, 0);
+    do {
+        struct bzd_decoded field;
+        bzd_type_hash.decode(bzd_place_item(&place), &field);
+        put_string(payload, field.element.data, field.element.size);
+        put_string(payload, field.element.value, field.element.value_size);
+    } while (payload->data != NULL && bzd_place_step(&place, false));
+}
+
 static blitzdb_status visit_elements(const blitzdb_rdb_key *key, blitzdb_element_fn see, void *user) {
     if (key->collection != NULL)
         return blitzdb_collection_range(key->collection, NULL, 0, key->type, NULL, see, user, NULL);
@@ -277,9 +293,13 @@ blitzdb_status bzd_rdb_payload_of_elements(struct bzd_rdb_payload *payload, cons
         payload->losses |= BLITZDB_RDB_LOST_FIELD_EXPIRIES;
     }
     begin_value(payload);
-    if (key->collection == NULL || (key->type != BLITZDB_TYPE_LIST && key->type != BLITZDB_TYPE_SET))
+    const struct bzd_value *value = key->collection != NULL ? &key->collection->scope->value->value : NULL;
+    if (value == NULL || key->type == BLITZDB_TYPE_SORTED_SET || bzd_value_has_deadlines(value))
         return visit_elements(key, put_element, payload);
-    put_names(payload, key->collection->scope->value->value.trees);
+    if (key->type == BLITZDB_TYPE_HASH)
+        put_fields(payload, value->trees);
+    else
+        put_names(payload, value->trees);
     return BLITZDB_OK;
 }
 

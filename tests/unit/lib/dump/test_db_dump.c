@@ -221,3 +221,38 @@ Test(dump, refuses_a_repeated_element_at_any_distance) {
     }
     cr_assert_eq(count_keys(db), 0);
 }
+
+/* A stored hash has a loop of its own, so its payload is compared with that of the same elements. */
+Test(dump, encodes_fields_of_every_size) {
+    static const size_t sizes[] = {0, 1, 63, 64, 126, 127, 128, 300, 20000};
+    static char bytes[20000];
+    memset(bytes, '7', sizeof bytes);
+    for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++)
+        for (size_t j = 0; j < sizeof sizes / sizeof *sizes; j++) {
+            const blitzdb_element field = {
+                .data = bytes, .size = sizes[i], .value = bytes, .value_size = sizes[j]};
+            void *expected;
+            size_t expected_size;
+            OK(blitzdb_rdb_encode(mem_env_table(disk), HASH, 1, &field, 0, &expected, &expected_size));
+            OK(blitzdb_collection_add(db, T("hash"), HASH, 1, &field, 0, NULL));
+
+            dump(db, "hash");
+
+            cr_assert(size == expected_size && memcmp(payload, expected, size) == 0);
+            blitzdb_free(db, expected);
+            OK(blitzdb_del(db, T("hash")));
+        }
+}
+
+Test(dump, keeps_all_fields_of_a_large_hash_but_those_that_have_expired) {
+    fill("hash", HASH, 0, MANY, 0);
+    dump(db, "hash");
+    OK(restore(db, "copy", 0, 0));
+    cr_assert_eq(length(db, "copy"), MANY);
+
+    fill("hash", HASH, 0, 10, MEM_ENV_START_MS + 1000);
+    mem_env_advance_ms(disk, 2000);
+    dump(db, "hash");
+    OK(restore(db, "copy", 1, 0));
+    cr_assert_eq(length(db, "copy"), MANY - 10);
+}
