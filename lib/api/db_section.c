@@ -16,11 +16,14 @@ struct blitzdb_watch {
     uint8_t key[];
 };
 
+enum { RECORDS_ROOM_BYTES = 2048 };
+
 struct blitzdb_section {
     struct bzd_optimistic optimistic;
     struct bzd_section section;
     struct bzd_parts_log parts; /**< the parts that blitzdb_section_log_ahead() has logged */
-    struct blitzdb handles[];   /**< one for each keyspace, followed by the room of `optimistic` */
+    /** One for each keyspace. The room for the records and the room of `optimistic` follow. */
+    struct blitzdb handles[];
 };
 
 /* ---- Watches ---- */
@@ -221,7 +224,8 @@ static blitzdb_status begin(struct bzd_section *section, const blitzdb *db,
     section->durability = db->durability;
     section->kind = options->kind;
     (void)bzd_section_handle(section, 0);
-    bzd_buffer_init(&section->records, &db->core->env);
+    section->records = (struct bzd_buffer){
+        .env = &db->core->env, .data = section->records_room, .capacity = RECORDS_ROOM_BYTES};
     bzd_buffer_init(&section->adopted, &db->core->env);
     blitzdb_status status = admit(section);
     if (status != BLITZDB_OK)
@@ -248,12 +252,14 @@ static blitzdb_status create(blitzdb *db, const blitzdb_section_options *given, 
     if (!is_optimistic && options.whole == 0 && options.key_count == 0 && options.watch_count == 0)
         return BLITZDB_INVALID;
     const blitzdb_env *env = &db->core->env;
-    const size_t size = sizeof(blitzdb_section) + db->core->keyspace_count * sizeof(struct blitzdb);
+    const size_t size =
+        sizeof(blitzdb_section) + db->core->keyspace_count * sizeof(struct blitzdb) + RECORDS_ROOM_BYTES;
     blitzdb_section *section = bzd_alloc(env, size + (is_optimistic ? BZD_OPTIMISTIC_ROOM_BYTES : 0));
     if (section == NULL)
         return BLITZDB_NO_MEMORY;
     memset(section, 0, sizeof *section);
     section->optimistic.room = (uint8_t *)section + size;
+    section->section.records_room = section->optimistic.room - RECORDS_ROOM_BYTES;
     section->section.handles = section->handles;
     section->section.optimistic = is_optimistic ? &section->optimistic : NULL;
     status = begin(&section->section, db, &options);
@@ -328,7 +334,7 @@ static void log_ahead(struct bzd_section *section, struct bzd_parts_log *parts) 
     }
     const struct bzd_record record = bzd_parts_log_join(parts);
     join.size = (size_t)(bzd_record_encode(join.data, &record) - join.data);
-    bzd_buffer_deinit(&section->records);
+    bzd_buffer_free_beyond(&section->records, section->records_room);
     section->records = join;
     section->record_count = 1;
     section->optimistic->joined = parts;
@@ -426,7 +432,7 @@ blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) 
     }
     if (position != 0)
         status = bzd_txn_log_settle(core, position, says ? durability : section->durability);
-    bzd_buffer_deinit(&section->records);
+    bzd_buffer_free_beyond(&section->records, section->records_room);
     bzd_free(&core->env, ended);
     return status == BLITZDB_OK && !is_known ? BLITZDB_INVALID : status;
 }

@@ -35,6 +35,17 @@ blitzdb_status bzd_buffer_reserve(struct bzd_buffer *buffer, size_t extra) {
     return BLITZDB_OK;
 }
 
+blitzdb_status bzd_buffer_reserve_beyond(struct bzd_buffer *buffer, uint8_t *room, size_t extra) {
+    if (extra <= buffer->capacity - buffer->size)
+        return BLITZDB_OK;
+    if (room == NULL || buffer->data != room)
+        return bzd_buffer_reserve(buffer, extra);
+    buffer->data = NULL;
+    const blitzdb_status status = bzd_buffer_reserve(buffer, extra);
+    buffer->data = status == BLITZDB_OK ? memcpy(buffer->data, room, buffer->size) : room;
+    return status;
+}
+
 blitzdb_status bzd_buffer_append(struct bzd_buffer *buffer, const void *data, size_t size) {
     if (size == 0)
         return BLITZDB_OK;

@@ -105,6 +105,18 @@ void bzd_buffer_deinit(struct bzd_buffer *buffer);
 /** Makes room for `extra` more bytes. BLITZDB_NO_MEMORY leaves the buffer as it was. */
 blitzdb_status bzd_buffer_reserve(struct bzd_buffer *buffer, size_t extra);
 
+/**
+ * Works like bzd_buffer_reserve() for a buffer whose `data` may be `room`, which is memory of the caller. If
+ * the room is too small, the bytes move to an allocation.
+ */
+blitzdb_status bzd_buffer_reserve_beyond(struct bzd_buffer *buffer, uint8_t *room, size_t extra);
+
+/** Frees the memory of a buffer, unless that is still `room`. The buffer must not be used afterwards. */
+static inline void bzd_buffer_free_beyond(struct bzd_buffer *buffer, const uint8_t *room) {
+    if (buffer->data != room)
+        bzd_buffer_deinit(buffer);
+}
+
 /** Appends; BLITZDB_NO_MEMORY leaves the buffer as it was. */
 blitzdb_status bzd_buffer_append(struct bzd_buffer *buffer, const void *data, size_t size);
 

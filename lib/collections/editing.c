@@ -46,19 +46,12 @@ const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_
 
 __attribute__((noinline)) blitzdb_status
 bzd_editing_append(struct bzd_buffer *buffer, uint8_t room[BZD_EDITING_ROOM], const struct bzd_edit *edit) {
-    const size_t size_max =
-        buffer->size + BZD_EDIT_NUMBERS_MAX + edit->element.size + edit->element.value_size;
-    if (buffer->data == NULL && size_max <= BZD_EDITING_ROOM) {
+    if (buffer->data == NULL) {
         buffer->data = room;
         buffer->capacity = BZD_EDITING_ROOM;
-    } else if (buffer->data == room && size_max > BZD_EDITING_ROOM) {
-        struct bzd_buffer larger = {.env = buffer->env};
-        if (bzd_buffer_reserve(&larger, size_max) != BLITZDB_OK)
-            return BLITZDB_NO_MEMORY;
-        buffer->data = memcpy(larger.data, room, buffer->size);
-        buffer->capacity = larger.capacity;
     }
-    return bzd_edit_append(buffer, edit);
+    const blitzdb_status status = bzd_buffer_reserve_beyond(buffer, room, bzd_edit_size_max(edit));
+    return status == BLITZDB_OK ? bzd_edit_append(buffer, edit) : status;
 }
 
 blitzdb_status bzd_editing_keep_edit(struct bzd_editing *editing, const struct bzd_edit *edit) {

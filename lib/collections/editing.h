@@ -133,8 +133,7 @@ blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank, ui
 blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status status);
 
 static inline void bzd_editing_free_taken(struct bzd_editing *editing) {
-    if (editing->taken.data != editing->taken_room)
-        bzd_buffer_deinit(&editing->taken);
+    bzd_buffer_free_beyond(&editing->taken, editing->taken_room);
 }
 
 /* The following functions make several edits in place. These must be the only edits of the call. */

@@ -168,8 +168,7 @@ static void end_puts(struct bzd_editing *editing, struct bzd_puts *puts, bool is
         else
             bzd_sorted_set_end_change(value->trees, nth_to_end(all, count, i), is_undone);
     editing->taken.size = 0;
-    if (puts->deferred.data != puts->deferred_room)
-        bzd_buffer_deinit(&puts->deferred);
+    bzd_buffer_free_beyond(&puts->deferred, puts->deferred_room);
 }
 
 /** Returns true if a collection finds its names by their hashes. */

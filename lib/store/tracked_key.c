@@ -4,12 +4,16 @@
 #include "table/table_lookup.h"
 
 void bzd_tracked_key_init(struct bzd_tracked_key *tracked, const blitzdb_env *env,
-                          const struct bzd_spot *spot, struct bzd_slice key) {
-    *tracked = (struct bzd_tracked_key){.name.hash = spot->hash,
-                                        .watch.hash = spot->hash,
-                                        .spot = *spot,
-                                        .edits.env = env,
-                                        .key = {tracked + 1, key.size}};
+                          const struct bzd_spot *spot, struct bzd_slice key, uint8_t *edits_room) {
+    *tracked =
+        (struct bzd_tracked_key){.name.hash = spot->hash,
+                                 .watch.hash = spot->hash,
+                                 .spot = *spot,
+                                 .edits = {.env = env,
+                                           .data = edits_room,
+                                           .capacity = edits_room != NULL ? BZD_TRACKED_EDITS_ROOM : 0},
+                                 .edits_room = edits_room,
+                                 .key = {tracked + 1, key.size}};
     if (key.size > 0)
         memcpy(tracked + 1, key.data, key.size);
 }
@@ -31,7 +35,7 @@ void bzd_tracked_key_deinit(struct bzd_tracked_key *tracked) {
     const blitzdb_env *env = tracked->edits.env;
     free_copy(tracked, tracked->other);
     bzd_undo_clear(&tracked->undo, env);
-    bzd_free(env, tracked->edits.data);
+    bzd_buffer_free_beyond(&tracked->edits, tracked->edits_room);
 }
 
 static bzd_ref look_up(const struct bzd_tracked_key *tracked, const uint8_t **block_out) {
@@ -109,12 +113,14 @@ blitzdb_status bzd_tracked_key_prepare_edit(struct bzd_tracked_key *tracked, con
     const size_t offset = tracked->edits.size;
     if (offset == 0)
         tracked->version = value->version;
-    blitzdb_status status = bzd_edit_append(&tracked->edits, &reverse);
-    if (status == BLITZDB_OK)
-        status = bzd_buffer_append(&tracked->edits, &offset, sizeof offset);
+    const blitzdb_status status =
+        bzd_tracked_key_reserve(tracked, reverse.element.size + reverse.element.value_size);
     if (status != BLITZDB_OK)
-        tracked->edits.size = offset;
-    return status;
+        return status;
+    (void)bzd_edit_append(&tracked->edits, &reverse);
+    memcpy(tracked->edits.data + tracked->edits.size, &offset, sizeof offset);
+    tracked->edits.size += sizeof offset;
+    return BLITZDB_OK;
 }
 
 static blitzdb_status prepare_at_rank(struct bzd_tracked_key *tracked, const struct bzd_value *value,

@@ -30,6 +30,7 @@ struct bzd_tracked_key {
     uint8_t *other; /**< an entry that owns its collection, or NULL if the key is absent in that state */
     struct bzd_buffer edits; /**< Reverse edits, each followed by its offset. They apply to `other` if it
                                 exists, and otherwise to the entry in the table. */
+    uint8_t *edits_room;     /**< the memory for the first reverse edits, or NULL */
     uint64_t version;        /**< the version that the reverse edits restore */
     struct bzd_undo *undo;   /**< the undo log for the blob of `other` */
     /** The cost of `undo` so far. Once it exceeds the size of the blob, copying the blob is cheaper. */
@@ -41,9 +42,14 @@ struct bzd_tracked_key {
     struct bzd_watch watch; /**< a watch that is registered in the shard at the first pause */
 };
 
-/** Initializes a tracked key. The structure must be followed by room for the bytes of the key. */
+enum { BZD_TRACKED_EDITS_ROOM = 192 };
+
+/**
+ * Initializes a tracked key. The structure must be followed by room for the bytes of the key. `edits_room` is
+ * NULL, or has ::BZD_TRACKED_EDITS_ROOM bytes, so that a few short edits need no allocation.
+ */
 void bzd_tracked_key_init(struct bzd_tracked_key *tracked, const blitzdb_env *env,
-                          const struct bzd_spot *spot, struct bzd_slice key);
+                          const struct bzd_spot *spot, struct bzd_slice key, uint8_t *edits_room);
 void bzd_tracked_key_deinit(struct bzd_tracked_key *tracked);
 
 static inline bool bzd_tracked_key_is_changed(const struct bzd_tracked_key *tracked) {
@@ -77,7 +83,8 @@ blitzdb_status bzd_tracked_key_push(struct bzd_tracked_key *tracked, struct bzd_
                                     struct bzd_load *load);
 /** Reserves room for the reverse edit of one element of this size. It may return NO_MEMORY. */
 static inline blitzdb_status bzd_tracked_key_reserve(struct bzd_tracked_key *tracked, size_t size) {
-    return bzd_buffer_reserve(&tracked->edits, BZD_EDIT_NUMBERS_MAX + size + sizeof size);
+    return bzd_buffer_reserve_beyond(&tracked->edits, tracked->edits_room,
+                                     BZD_EDIT_NUMBERS_MAX + size + sizeof size);
 }
 
 /**

@@ -13,8 +13,7 @@ unsigned bzd_element_parts(const blitzdb_element *element) {
 
 blitzdb_status bzd_edit_append(struct bzd_buffer *edits, const struct bzd_edit *edit) {
     const blitzdb_element *element = &edit->element;
-    blitzdb_status status =
-        bzd_buffer_reserve(edits, BZD_EDIT_NUMBERS_MAX + element->size + element->value_size);
+    blitzdb_status status = bzd_buffer_reserve(edits, bzd_edit_size_max(edit));
     if (status != BLITZDB_OK)
         return status;
     const bool has_prefix = edit->value_prefix != 0;

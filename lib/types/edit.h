@@ -64,6 +64,11 @@ struct bzd_edit {
     const uint8_t *stub;
 };
 
+/** Returns the most bytes that the encoding of an edit can take. */
+static inline size_t bzd_edit_size_max(const struct bzd_edit *edit) {
+    return BZD_EDIT_NUMBERS_MAX + edit->element.size + edit->element.value_size;
+}
+
 static inline struct bzd_slice bzd_element_name(const blitzdb_element *element) {
     return bzd_slice_of(element->data, element->size);
 }

@@ -91,11 +91,17 @@ static struct bzd_tracked_key *create(struct bzd_optimistic *optimistic, const b
     struct bzd_tracked_key *tracked = (void *)(optimistic->room + optimistic->room_used);
     const size_t alignment = _Alignof(struct bzd_tracked_key);
     const size_t size = (sizeof *tracked + key.size + alignment - 1) & ~(alignment - 1);
+    uint8_t *edits_room = NULL;
     if (size <= BZD_OPTIMISTIC_ROOM_BYTES - optimistic->room_used)
         optimistic->room_used += size;
     else if ((tracked = add_block(optimistic, env, size)) == NULL)
         return NULL;
-    bzd_tracked_key_init(tracked, env, spot, key);
+    if (optimistic->blocks == NULL &&
+        BZD_TRACKED_EDITS_ROOM <= BZD_OPTIMISTIC_ROOM_BYTES - optimistic->room_used) {
+        edits_room = optimistic->room + optimistic->room_used;
+        optimistic->room_used += BZD_TRACKED_EDITS_ROOM;
+    }
+    bzd_tracked_key_init(tracked, env, spot, key, edits_room);
     if (optimistic->blocks != NULL)
         return bzd_watchers_add(&optimistic->names, env, &tracked->name) == BLITZDB_OK ? tracked : NULL;
     struct bzd_watch **bucket = &optimistic->first_names[spot->hash % BZD_OPTIMISTIC_BUCKETS];
@@ -399,7 +405,7 @@ static void become_ordinary(struct bzd_section *section) {
         /* Count the write again, because another thread may have read the count of writes during a pause. */
         if (is_final && optimistic->resumed_ms != 0)
             bzd_shard_count_write(shard);
-        if (tracked->has_other || tracked->edits.data != NULL || tracked->undo != NULL)
+        if (tracked->has_other || tracked->edits.data != tracked->edits_room || tracked->undo != NULL)
             bzd_tracked_key_deinit(tracked);
     }
     for (struct bzd_key_block *block = optimistic->blocks, *next; block != NULL; block = next) {

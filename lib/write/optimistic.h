@@ -23,7 +23,7 @@ struct bzd_key_block;
 struct bzd_parts_log;
 
 /** The bytes for tracked keys that are allocated together with a transaction. */
-enum { BZD_OPTIMISTIC_ROOM_BYTES = 6144 };
+enum { BZD_OPTIMISTIC_ROOM_BYTES = 10240 };
 enum { BZD_OPTIMISTIC_BUCKETS = 32 };
 
 struct bzd_optimistic {

@@ -17,12 +17,15 @@ blitzdb_status bzd_section_find_spot(const blitzdb *db, struct bzd_slice key, st
     return bzd_shard_set_has(&db->section->shards, index) ? BLITZDB_OK : bzd_section_refuse_key(db);
 }
 
+/** A section reserves more of the WAL's buffer than it needs, so that most writes do not lock the WAL. */
+enum { PROMISED_AHEAD_BYTES = 1024 };
+
 blitzdb_status bzd_section_append_begin(struct bzd_section *section, size_t size, uint8_t **to_out) {
     size_t needed = section->records.size + size + BRACKET_SIZE_MAX;
-    size_t promise = needed > section->promised ? needed - section->promised : 0;
+    size_t promise = needed > section->promised ? needed - section->promised + PROMISED_AHEAD_BYTES : 0;
     if (needed > BZD_LOG_RECORD_MAX)
         return BLITZDB_TOO_LARGE;
-    blitzdb_status status = bzd_buffer_reserve(&section->records, size);
+    blitzdb_status status = bzd_buffer_reserve_beyond(&section->records, section->records_room, size);
     if (status != BLITZDB_OK)
         return status;
     if (!section->is_lost && promise > 0)

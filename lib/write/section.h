@@ -34,6 +34,7 @@ struct bzd_section {
     bool passes_limit;         /**< No call is refused because of the memory limit. */
     int64_t now_ms;            /**< the moment at which all of its calls take place */
     struct bzd_buffer records; /**< encoded one behind the other */
+    uint8_t *records_room;     /**< the memory for the first records, which needs no allocation of its own */
     uint32_t record_count;
     bool is_lost;                      /**< the log has failed since the first of them */
     size_t promised;                   /**< bytes that the log keeps free for them; 0: nothing was logged */

@@ -286,9 +286,11 @@ Test(db_section, log_fails_inside) {
     cr_assert_eq(set_text(inside, "a", "1"), BLITZDB_OK);
     mem_env_fail(disk, &fault);
     cr_assert_neq(blitzdb_sync(db), BLITZDB_OK); /* takes no lock of a shard: another thread's part */
+    static const char
+        large[8000]; /* Even a quarter of it is more than the section has reserved in the log. */
+    cr_assert_eq(blitzdb_set(inside, "b", 1, large, sizeof large / 4), BLITZDB_OK);
     cr_assert_eq(set_text(inside, "b", "2"), BLITZDB_OK);
     struct mem_env_fault no_memory = {.call = MEM_CALL_REALLOC, .nth = 1, .for_good = true};
-    static const char large[200];
     mem_env_fail(disk, &no_memory);
     cr_assert_eq(blitzdb_set(inside, "b", 1, large, sizeof large), BLITZDB_NO_MEMORY);
     mem_env_disarm(disk);
@@ -305,6 +307,23 @@ Test(db_section, log_fails_inside) {
     end();
     mem_env_disarm(disk);
     cr_assert_str_eq(get_text(db, "a"), "1");
+    cr_assert_eq(blitzdb_snapshot(db, NULL), BLITZDB_OK);
+}
+
+/* A short write fits into what the section has reserved, so only the end notices that the log has failed. */
+Test(db_section, log_fails_between_short_writes) {
+    blitzdb_key keys[] = {{"a", 1, 0}, {"b", 1, 0}};
+    cr_assert_eq(set_text(db, "other", "v"), BLITZDB_OK);
+    blitzdb *inside = begin(keys, 2);
+    cr_assert_eq(set_text(inside, "a", "1"), BLITZDB_OK);
+
+    mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_SYNC, .nth = 1, .error = EIO});
+    cr_assert_neq(blitzdb_sync(db), BLITZDB_OK);
+    mem_env_disarm(disk);
+
+    cr_assert_eq(set_text(inside, "b", "2"), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_end(section, 0), BLITZDB_LOG_FAILED);
+    cr_assert_str_eq(get_text(db, "b"), "2");
     cr_assert_eq(blitzdb_snapshot(db, NULL), BLITZDB_OK);
 }
 

@@ -150,3 +150,23 @@ Test(buffer, clear_keeps_up_to_a_limit) {
     cr_assert_null(buffer.data);
     bzd_buffer_deinit(&buffer);
 }
+
+/* A buffer stays in the caller's room until that is too small, and also if the allocation fails. */
+Test(buffer, leaves_the_room_of_the_caller) {
+    struct meter meter;
+    meter_init(&meter);
+    uint8_t room[8] = "abc";
+    struct bzd_buffer buffer = {.env = &meter.env, .data = room, .size = 3, .capacity = sizeof room};
+
+    meter.refuse = true;
+    cr_assert_eq(bzd_buffer_reserve_beyond(&buffer, room, 5), BLITZDB_OK);
+    cr_assert_eq(bzd_buffer_reserve_beyond(&buffer, room, 6), BLITZDB_NO_MEMORY);
+    cr_assert(buffer.data == room && buffer.size == 3 && buffer.capacity == sizeof room);
+    meter.refuse = false;
+    cr_assert_eq(bzd_buffer_reserve_beyond(&buffer, room, 6), BLITZDB_OK);
+    cr_assert_eq(bzd_buffer_reserve_beyond(&buffer, room, 1000), BLITZDB_OK);
+
+    cr_assert(buffer.data != room && buffer.size == 3 && buffer.capacity >= 1003);
+    cr_assert_arr_eq(buffer.data, "abc", 3);
+    bzd_buffer_free_beyond(&buffer, room);
+}

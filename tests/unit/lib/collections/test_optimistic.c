@@ -1,6 +1,8 @@
 /* Optimistic transactions are invisible while they pause, are atomic, and detect every conflict. */
 #include <errno.h>
 
+#include "write/optimistic.h" /* before the fixture, whose `db` its parameters would shadow */
+
 #include "collection_fixture.h"
 #include "rng.h"
 #include "table/table_lookup.h"
@@ -21,6 +23,12 @@ static blitzdb_status begin(void) {
 
 static blitzdb_status reach(const char *key) {
     return blitzdb_section_add_keys(section, &(blitzdb_key){T(key), 0}, 1);
+}
+
+/** Adds a key that uses up the transaction's own memory, so that the edits of later keys must allocate. */
+static blitzdb_status add_long_key(void) {
+    static const char name[BZD_OPTIMISTIC_ROOM_BYTES];
+    return blitzdb_section_add_keys(section, &(blitzdb_key){name, sizeof name, 0}, 1);
 }
 
 static blitzdb_status end(void) {
@@ -136,6 +144,8 @@ static void play_a_section(blitzdb *model, struct rng *rng) {
     size_t count = 0;
     if (begin() != BLITZDB_OK)
         return;
+    if (rng_next(rng) % 2 == 0)
+        (void)add_long_key();
     for (size_t steps = rng_next(rng) % 13; steps > 0; steps--) {
         done[count] = rng_next(rng);
         count +=
@@ -402,6 +412,7 @@ Test(optimistic, a_move_is_whole_or_gone) {
     for (unsigned i = 0; i < 40; i++) {
         moved += move_without_memory(db, 1 + i / 2);
         OK(begin());
+        OK(add_long_key());
         OK(reach("a") | reach("b"));
         moved += move_without_memory(inside, 1 + i / 2) && i % 2 == 0;
         OK(i % 2 == 0 ? end() : blitzdb_section_rollback(section));
@@ -439,4 +450,53 @@ Test(optimistic, restores_deleted_keys_without_searching_for_them) {
     cr_assert_lt(overflow_searches, COUNT / 2, "%zu searches", overflow_searches);
     for (uint32_t key = 0; key < COUNT; key++)
         OK(blitzdb_del(db, &key, sizeof key));
+}
+
+/** Moves the last element of the list to its head, as the script of a job queue does. */
+static void rotate_list(void) {
+    const blitzdb_range last = {.struct_size = sizeof last, .flags = BLITZDB_RANGE_REVERSE, .limit = 1};
+    OK(reach("list"));
+    OK(blitzdb_collection_take(inside, T("list"), LIST, &last, NULL, NULL, NULL));
+    OK(blitzdb_list_push_many(inside, T("list"), BLITZDB_LIST_HEAD, parse("job"), parsed, 0, NULL));
+}
+
+static uint64_t allocations(void) {
+    return mem_env_calls(disk, MEM_CALL_ALLOC) + mem_env_calls(disk, MEM_CALL_REALLOC);
+}
+
+Test(optimistic, a_few_short_edits_allocate_nothing_and_reserve_the_wal_once) {
+    fill("list", LIST, 0, 100, 0);
+    OK(begin());
+    OK(reach("other"));
+    OK(blitzdb_set(inside, T("other"), T("1")));
+    const uint64_t allocations_before = allocations();
+    const size_t promised_before = inside->section->promised;
+
+    rotate_list();
+    rotate_list();
+
+    cr_assert_eq(allocations(), allocations_before);
+    cr_assert_eq(inside->section->promised, promised_before);
+    OK(end());
+}
+
+/* The reverse edits and the records outgrow the memory that was allocated with the transaction. */
+Test(optimistic, any_number_of_edits_is_rolled_back_or_logged) {
+    for (unsigned count = 1; count < 200; count += 1 + count / 4) {
+        char expected[sizeof seen];
+        fill("list", LIST, 0, 300, 0);
+        for (int commits = 0; commits <= 1; commits++) {
+            snprintf(expected, sizeof expected, "%s", all(db, "list"));
+            OK(begin());
+            for (unsigned i = 0; i < count; i++)
+                rotate_list();
+            if (commits)
+                snprintf(expected, sizeof expected, "%s", all(inside, "list"));
+            OK(commits ? end() : blitzdb_section_rollback(section));
+            cr_assert_str_eq(all(db, "list"), expected);
+        }
+        reopen();
+        cr_assert_str_eq(all(db, "list"), expected);
+        OK(blitzdb_del(db, T("list")));
+    }
 }
