@@ -128,6 +128,7 @@ def hashes() -> Iterator[Workload]:
     row = partial(Workload, "hash", size=100, unit="fields", fill=fill)
     yield row("hmget-10", lambda s: f"HMGET hash {several(s, 10, 'field:{}')}")
     yield row("hset-10", lambda s: f"HSET hash {several(s, 10, 'field:{} ' + str(s.number))}", pipeline=4)
+    yield row("dump", lambda s: "DUMP hash", **HEAVY)
     yield row("hgetall", lambda s: "HGETALL hash", **HEAVY)
     yield row("hexpire", lambda s: f"HEXPIRE hash 900 FIELDS 1 field:{s.any}")
 
@@ -189,6 +190,23 @@ def lists() -> Iterator[Workload]:
     yield row("lpos", lambda s: f"LPOS list job:{s.any}", pipeline=4)
     row = partial(Workload, "list", size=20000, unit="bytes", fill=lambda size: [("RPUSH", "list", noise(size))] * 10)
     yield row("rpush-lpop-large", lambda s: [("RPUSH", "list", noise(s.size)), "LPOP list"], **HEAVY)
+
+
+def batches() -> Iterator[Workload]:
+    """Commands with 100 elements, in which the cost of each element counts for more than that of the command."""
+    def new(step: Step, pattern: str) -> str:
+        return " ".join(pattern.format(name=f"new:{at}", number=step.any) for at in range(100))
+
+    row = partial(Workload, size=1000, unit="elements", pipeline=4)
+    members = in_chunks("ZADD board", lambda n: f"{n} player:{n}")
+    yield row("hash", "hset-hdel-100", lambda s: [f"HSET hash {new(s, '{name} 1')}", f"HDEL hash {new(s, '{name}')}"],
+              fill=in_chunks("HSET hash", lambda n: f"field:{n} {n}"))
+    yield row("set", "sadd-srem-100", lambda s: [f"SADD set {new(s, '{name}')}", f"SREM set {new(s, '{name}')}"],
+              fill=in_chunks("SADD set", lambda n: f"member:{n}"))
+    yield row("sorted-set", "zadd-zrem-100",
+              lambda s: [f"ZADD board {new(s, '{number}.5 {name}')}", f"ZREM board {new(s, '{name}')}"], fill=members)
+    yield row("sorted-set", "zadd-100", lambda s: "ZADD board " + " ".join(f"{s.any} player:{s.any}" for _ in range(100)),
+              fill=members)
 
 
 def streams() -> Iterator[Workload]:
@@ -305,6 +323,6 @@ def searches() -> Iterator[Workload]:
                          each(lambda n: ("HSET", f"point:{n}", "at", vector(n)))), **HEAVY)
 
 
-SUBJECTS = (strings, keyspace, bitmaps, hyperloglogs, hashes, sets, sorted_sets, lists, streams, places, transactions,
-            scripts, messages, administration, documents, searches)
+SUBJECTS = (strings, keyspace, bitmaps, hyperloglogs, hashes, sets, sorted_sets, lists, batches, streams, places,
+            transactions, scripts, messages, administration, documents, searches)
 WORKLOADS = [workload for subject in SUBJECTS for workload in subject()]
