@@ -86,6 +86,7 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
               --param=max-grow-copy-bb-insns=1)
     set(denser -fno-caller-saves -fno-thread-jumps -fno-partial-inlining -fno-tree-ch
                --param=min-crossjump-insns=1) # not for the paths of GET and SET
+    set(scalar -fno-tree-slp-vectorize) # Outside numeric loops, packing fields into vectors only makes code longer.
     set(folding_linker gold) # lld cannot run the link-time optimizer of gcc.
     check_linker_flag(C -flto BLITZDB_HAS_LTO)
 endif()
@@ -128,6 +129,9 @@ foreach(source IN LISTS sources)
     set(smaller ${dense})
     if(NOT name MATCHES "${fastest}|^table/table[.]|^api/db_write[.]")
         list(APPEND smaller ${denser})
+        if(NOT name MATCHES "^vector/|^strings/|^query/field_distance")
+            list(APPEND smaller ${scalar})
+        endif()
     endif()
     if(NOT is_hot)
         set(smaller ${smallest})

@@ -4,6 +4,7 @@ target_sources(
     PRIVATE reading.c
             members.c
             put_in_place.c
+            remove_in_place.c
             rank_range.c
             delta.c
             editing.c

@@ -3,6 +3,8 @@
 
 #include <math.h>
 
+#include "collections/remove_in_place.h"
+
 bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score) {
     if (old == NULL)
         return (flags & BLITZDB_ONLY_EXISTING) == 0;
@@ -94,7 +96,14 @@ blitzdb_status blitzdb_collection_add(blitzdb *db, const void *key, size_t key_s
 static blitzdb_status run_remove(struct bzd_editing *editing, const struct bzd_request *request) {
     if (bzd_type_refuses(editing->value.type, BZD_EDIT_REMOVE))
         return BLITZDB_WRONG_TYPE;
-    return bzd_editing_remove_all(editing, request->elements, request->count);
+    const size_t count = request->count;
+    blitzdb_status status = count > 1 ? bzd_remove_in_place(editing, request->elements, count) : BLITZDB_BUSY;
+    if (status != BLITZDB_BUSY)
+        return status;
+    status = BLITZDB_OK;
+    for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
+        status = bzd_editing_remove(editing, bzd_element_name(&request->elements[i]), i + 1 == count);
+    return status;
 }
 
 blitzdb_status blitzdb_collection_remove(blitzdb *db, const void *key, size_t key_size, uint32_t type,

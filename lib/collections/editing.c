@@ -331,82 +331,13 @@ __attribute__((cold)) blitzdb_status bzd_editing_load(struct bzd_editing *editin
     return bzd_editing_end_in_place(editing, &record, status);
 }
 
-static struct bzd_edit removal_of(const void *name, size_t size) {
-    return (struct bzd_edit){.kind = BZD_EDIT_REMOVE, .element = {.data = name, .size = size}};
-}
-
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last) {
     struct bzd_found found;
     if (bzd_editing_find(editing, name, &found) == NULL)
         return BLITZDB_OK;
-    const struct bzd_edit edit = removal_of(name.data, name.size);
+    const struct bzd_edit edit = bzd_edit_of_removal(name.data, name.size);
     editing->outcome.removed++;
     return bzd_editing_apply(editing, &edit, &found, is_last);
-}
-
-/**
- * Logs the removal of each given name that exists. Returns NOT_FOUND if none exists, or BUSY if a page is
- * shared or a field has expired. A name that is given twice is logged twice, which is harmless, because a
- * replay skips names that do not exist. `found` receives the result of the search for the last name.
- */
-static __attribute__((cold)) blitzdb_status log_removals(struct bzd_editing *editing,
-                                                         const blitzdb_element names[], size_t count,
-                                                         struct bzd_found *found) {
-    const struct bzd_value *value = &editing->value;
-    blitzdb_status status = BLITZDB_NOT_FOUND;
-    for (size_t i = 0; i < count; i++) {
-        const struct bzd_edit edit = removal_of(names[i].data, names[i].size);
-        const bool is_live = bzd_editing_find(editing, bzd_element_name(&names[i]), found) != NULL;
-        if (!found->is_there)
-            continue;
-        /* Preparing may save a rollback state that shares the pages, so sharing is checked afterwards. */
-        if ((status = bzd_editing_prepare(editing, &edit, found)) != BLITZDB_OK)
-            return status;
-        if (!is_live || bzd_place_is_shared(&found->places[0]) ||
-            (value->trees[1].root != 0 && bzd_place_is_shared(&found->places[1])))
-            return BLITZDB_BUSY;
-    }
-    return status;
-}
-
-/**
- * Removes names in place. It searches twice for all names but the last, first to log them and then to remove
- * them, which is cheaper than copying nodes. Returns BUSY if the caller must remove the names from a copy
- * instead.
- */
-static __attribute__((cold)) blitzdb_status remove_in_place(struct bzd_editing *editing,
-                                                            const blitzdb_element names[], size_t count) {
-    struct bzd_value *value = &editing->value;
-    struct bzd_record record;
-    struct bzd_found found;
-    blitzdb_status status = log_removals(editing, names, count, &found);
-    if (status == BLITZDB_OK)
-        status = bzd_editing_begin_in_place(editing, &record);
-    if (status != BLITZDB_OK)
-        return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
-    /* The last name is removed first, while the result of its search is still valid. */
-    for (size_t i = count; i-- > 0;) {
-        const struct bzd_edit edit = removal_of(names[i].data, names[i].size);
-        const bool is_there = i + 1 == count ? found.is_there : bzd_value_can_apply(value, &edit, &found);
-        editing->outcome.removed += is_there && value->type->apply(value->trees, &edit, &found) == BLITZDB_OK;
-    }
-    return bzd_editing_end_in_place(editing, &record, BLITZDB_OK);
-}
-
-blitzdb_status bzd_editing_remove_all(struct bzd_editing *editing, const blitzdb_element names[],
-                                      size_t count) {
-    /* If many names share each page, copying the pages costs less than searching twice. */
-    enum { ELEMENTS_FOR_NAME = 32 };
-    blitzdb_status status = BLITZDB_BUSY;
-    if (count > 1 && count < length_of(editing) / ELEMENTS_FOR_NAME && bzd_editing_allows_in_place(editing))
-        status = remove_in_place(editing, names, count);
-    if (status != BLITZDB_BUSY)
-        return status;
-    editing->edits.size = 0;
-    status = BLITZDB_OK;
-    for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
-        status = bzd_editing_remove(editing, bzd_element_name(&names[i]), i + 1 == count);
-    return status;
 }
 
 __attribute__((cold)) blitzdb_status
@@ -423,7 +354,7 @@ bzd_editing_remove_ranks(struct bzd_editing *editing, const uint32_t ranks[], si
         if (!is_logged(editing))
             continue;
         editing->value.type->decode(bzd_place_item(&place), &member);
-        const struct bzd_edit edit = removal_of(member.element.data, member.element.size);
+        const struct bzd_edit edit = bzd_edit_of_removal(member.element.data, member.element.size);
         status = log_edits(editing, &edit);
     }
     if (!is_in_place)

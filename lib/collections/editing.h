@@ -6,8 +6,7 @@
  * Most calls make a single edit, which is atomic by itself, so it is applied *in place* once its record has
  * room. The same holds for a PUT with *piggybacked* edits, which follow it and cannot fail because they need
  * no memory. Several edits are also made in place in three cases. They may all add new elements, which can be
- * removed again without allocating. They may all remove elements from pages that are not shared. The third
- * case is described in put_in_place.h.
+ * removed again without allocating. The other cases are described in remove_in_place.h and put_in_place.h.
  */
 #ifndef BZD_EDITING_H
 #define BZD_EDITING_H
@@ -108,9 +107,6 @@ bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *e
  */
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last);
 blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint64_t count, bool is_last);
-/** Removes the names that exist, as the only edits of a call. */
-blitzdb_status bzd_editing_remove_all(struct bzd_editing *editing, const blitzdb_element names[],
-                                      size_t count);
 /**
  * Removes the members of a set at distinct ranks, which are in descending order. With `is_last`, the caller
  * promises the same as for bzd_editing_apply().

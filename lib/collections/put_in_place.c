@@ -180,12 +180,16 @@ static bool is_plainly_hashed(const struct bzd_value *value) {
 }
 
 static bool suits_request(struct bzd_editing *editing, const struct bzd_request *request) {
-    /* If many elements share each page, copying or loading the pages costs less. */
-    enum { ELEMENTS_FOR_PUT = 8, FEW_PUTS = 4, FEW_MEMBERS = 16 };
+    /*
+     * If each page gets several puts, copying or loading the pages costs less. So the collection must have
+     * enough elements and enough bytes for each put. BYTES_FOR_PUT is about a quarter of a typical page.
+     */
+    enum { ELEMENTS_FOR_PUT = 8, BYTES_FOR_PUT = 320, FEW_PUTS = 4, FEW_MEMBERS = 16 };
     const size_t count = request->count;
     struct bzd_found found;
     if (count < 2 || count > PUTS_MAX || !bzd_editing_allows_in_place(editing) ||
         count > FEW_PUTS + bzd_value_count(&editing->value) / ELEMENTS_FOR_PUT ||
+        count > FEW_PUTS + bzd_value_bytes(&editing->value) / BYTES_FOR_PUT ||
         !is_plainly_hashed(&editing->value))
         return false;
     /*
@@ -194,6 +198,17 @@ static bool suits_request(struct bzd_editing *editing, const struct bzd_request 
      */
     return count <= FEW_MEMBERS || editing->value.type != &bzd_type_sorted_set ||
            bzd_editing_find(editing, bzd_element_name(request->elements), &found) != NULL;
+}
+
+/** Returns true if two names of a request have the same hash. Otherwise it leaves the hash table empty. */
+static bool has_repeats(const struct bzd_heap *heap, const struct bzd_request *request,
+                        struct bzd_puts *puts) {
+    for (size_t i = 0; i < request->count; i++)
+        if (!add_hash(puts, bzd_heap_hash(heap, bzd_element_name(&request->elements[i]))))
+            return true;
+    puts->count = 0;
+    memset(puts->hashes, 0, puts->slot_count * sizeof *puts->hashes);
+    return false;
 }
 
 /**
@@ -208,6 +223,11 @@ static blitzdb_status run_puts(struct bzd_editing *editing, const struct bzd_req
     puts.unfinished = room;
     puts.slot_count = SLOTS_FOR_PUT * request->count;
     puts.hashes = memset(puts.unfinished + request->count, 0, puts.slot_count * sizeof *puts.hashes);
+    /* Undoing many score changes takes far longer than looking for a repeated member in advance. */
+    enum { UNCHECKED_MEMBERS_MAX = 16 };
+    if (request->count > UNCHECKED_MEMBERS_MAX && editing->value.type == &bzd_type_sorted_set &&
+        has_repeats(editing->value.trees->home.heap, request, &puts))
+        return BLITZDB_BUSY;
     puts.deferred = (struct bzd_buffer){.env = editing->edits.env};
     puts.has_record = false;
     editing->puts = &puts;

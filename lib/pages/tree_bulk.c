@@ -14,6 +14,18 @@ bool bzd_tree_owns_range(const struct bzd_tree *tree, uint64_t rank, uint64_t co
     return false;
 }
 
+bool bzd_tree_owns_all(const struct bzd_heap *heap, bzd_ref root) {
+    if (root == 0)
+        return true;
+    if (bzd_head_is_shared(bzd_heap_head(heap, root)))
+        return false;
+    const struct bzd_node *node = bzd_node_at(heap, root);
+    for (unsigned i = 0; node != NULL && i < node->head.count; i++)
+        if (!bzd_tree_owns_all(heap, bzd_node_refs(node)[i]))
+            return false;
+    return true;
+}
+
 /**
  * Replaces the page of a place with a page that has only the given cells. There must be at least one cell.
  */

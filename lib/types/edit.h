@@ -73,6 +73,10 @@ static inline struct bzd_slice bzd_element_name(const blitzdb_element *element) 
     return bzd_slice_of(element->data, element->size);
 }
 
+static inline struct bzd_edit bzd_edit_of_removal(const void *name, size_t size) {
+    return (struct bzd_edit){.kind = BZD_EDIT_REMOVE, .element = {.data = name, .size = size}};
+}
+
 /** Returns an edit that copies the expiry of `element` to the existing element with the same name. */
 static inline struct bzd_edit bzd_edit_of_expiry(const blitzdb_element *element) {
     return (struct bzd_edit){

@@ -324,3 +324,178 @@ Test(put_in_place, a_transaction_copies_pages_instead_of_many_bytes) {
         OK(del_text(db, "bulk"));
     }
 }
+
+/** Returns members of a collection that fill() has made, beginning with number `first`, at intervals of
+ * `step`. */
+static blitzdb_element *every(unsigned step, unsigned first, size_t count) {
+    static blitzdb_element members[NAMES];
+    for (unsigned i = 0; i < count; i++)
+        members[i] = (blitzdb_element){names[i], (size_t)sprintf(names[i], "%08u", first + i * step),
+                                       .score = i + 0.5};
+    return members;
+}
+
+/* Without the check for repeats, nearly all members would be changed, changed back, and changed again. */
+Test(put_in_place, a_repeated_member_does_not_repeat_the_work) {
+    enum { COUNT = 40 };
+    fill("bulk", SORTED, 0, 10 * NAMES, 0);
+    fill("model", SORTED, 0, 10 * NAMES, 0);
+    blitzdb_element *members = every(50, 1, COUNT);
+    members[COUNT - 1].data = members[0].data;
+    searches = 0;
+
+    OK(blitzdb_collection_add(db, T("bulk"), SORTED, COUNT, members, 0, &outcome));
+
+    cr_assert_lt(searches, 3 * COUNT);
+    cr_assert_eq(outcome.updated, COUNT);
+    for (unsigned i = 0; i < COUNT; i++)
+        OK(blitzdb_collection_add(db, T("model"), SORTED, 1, &members[i], 0, NULL));
+    expect_same("bulk", "model");
+}
+
+Test(put_in_place, many_puts_into_each_page_copy_the_pages) {
+    fill("bulk", SET, 0, 2 * NAMES, 0);
+    const bzd_ref root = value_of("bulk").trees->root;
+
+    OK(blitzdb_collection_add(db, T("bulk"), SET, NAMES / 4, every(1, 2 * NAMES - 1, NAMES / 4), 0,
+                              &outcome));
+
+    cr_assert_eq(outcome.added, NAMES / 4 - 1);
+    cr_assert_neq(value_of("bulk").trees->root, root);
+}
+
+TestSuite(remove_in_place, .init = fixture_open, .fini = fixture_close, .timeout = 300);
+
+Test(remove_in_place, searches_once_for_each_member_and_copies_nothing) {
+    enum { COUNT = 40 };
+    fill("k", SORTED, 0, NAMES, 0);
+    const bzd_ref root = value_of("k").trees->root;
+    searches = 0;
+
+    OK(blitzdb_collection_remove(db, T("k"), SORTED, COUNT, every(10, 1, COUNT), &outcome));
+
+    cr_assert(outcome.removed == COUNT && searches == COUNT);
+    cr_assert_eq(value_of("k").trees->root, root);
+}
+
+static uint64_t bytes_logged_for_removal(size_t count, const blitzdb_element members[]) {
+    const uint64_t before = db->core->log.position;
+    OK(blitzdb_collection_remove(db, T("k"), SET, count, members, NULL));
+    OK(blitzdb_sync(db));
+    return db->core->log.position - before;
+}
+
+Test(remove_in_place, logs_only_the_members_that_exist) {
+    fill("k", SET, 0, NAMES, 0);
+    OK(blitzdb_sync(db));
+
+    cr_assert_eq(bytes_logged_for_removal(50, every(1, NAMES, 50)), 0);
+    const uint64_t for_two = bytes_logged_for_removal(2, every(1, 0, 2));
+    cr_assert_eq(bytes_logged_for_removal(50, every(1, NAMES - 2, 50)), for_two);
+    reopen();
+    cr_assert_eq(length(db, "k"), NAMES - 4);
+}
+
+static bzd_ref last_page_of(const struct bzd_tree *tree) {
+    bzd_ref ref = tree->root;
+    for (const struct bzd_node *node; (node = bzd_node_at(tree->home.heap, ref)) != NULL;)
+        ref = bzd_node_refs(node)[node->head.count - 1];
+    return ref;
+}
+
+/* A sorted set has two trees. */
+Test(remove_in_place, is_atomic_if_a_single_page_is_shared) {
+    static const uint32_t types[] = {HASH, SET, SORTED, SORTED};
+    refuses_later_blocks = true;
+    for (size_t i = 0; i < sizeof types / sizeof *types; i++) {
+        fill("bulk", types[i], 0, NAMES, 0);
+        fill("model", types[i], 0, NAMES, 0);
+        const struct bzd_tree tree = value_of("bulk").trees[i == 3];
+        const bzd_ref page = last_page_of(&tree);
+        bzd_heap_retain(tree.home.heap, page);
+
+        blocks = 0;
+        refused_block = 1;
+        const blitzdb_status status =
+            blitzdb_collection_remove(db, T("bulk"), types[i], NAMES - 1, every(1, 1, NAMES - 1), NULL);
+        refused_block = 0;
+
+        cr_assert_eq(status, BLITZDB_NO_MEMORY);
+        expect_same("bulk", "model");
+        bzd_heap_release(tree.home.heap, page);
+        (void)bytes_without_keys();
+    }
+}
+
+Test(remove_in_place, removes_the_key_with_the_last_members) {
+    fill("k", SET, 0, 20, 0);
+
+    OK(blitzdb_collection_remove(db, T("k"), SET, 20, every(1, 0, 20), &outcome));
+
+    cr_assert_eq(outcome.removed, 20);
+    cr_assert_eq(exists_text(db, "k"), BLITZDB_NOT_FOUND);
+}
+
+Test(remove_in_place, does_not_count_expired_fields) {
+    fill("k", HASH, 0, NAMES, 0);
+    fill("k", HASH, 0, 5, mem_env_now_ms(disk) + 1);
+    mem_env_advance_ms(disk, 2);
+
+    OK(blitzdb_collection_remove(db, T("k"), HASH, 20, every(1, 0, 20), &outcome));
+
+    cr_assert(outcome.removed == 15 && outcome.length == NAMES - 20);
+}
+
+/* The removal merges and shrinks pages only if it gets the memory. It empties some of them. */
+Test(remove_in_place, needs_no_block_if_no_page_is_shared) {
+    enum { COUNT = NAMES - 1 };
+    refuses_later_blocks = true;
+    for (uint32_t type = HASH; type <= SORTED; type++) {
+        fill("bulk", type, 0, NAMES, 0);
+
+        blocks = 0;
+        refused_block = 1;
+        OK(blitzdb_collection_remove(db, T("bulk"), type, COUNT, every(1, 1, COUNT), &outcome));
+        refused_block = 0;
+
+        const struct bzd_value value = value_of("bulk");
+        cr_assert(bzd_tree_is_valid(&value.trees[0]) && bzd_tree_is_valid(&value.trees[1]));
+        cr_assert(outcome.removed == COUNT && outcome.length == 1);
+        reopen();
+        cr_assert_eq(length(db, "bulk"), 1);
+        OK(del_text(db, "bulk"));
+    }
+}
+
+/* The names have sizes of one, two and three bytes in the log, and the longest decides the buffer's size. */
+Test(remove_in_place, is_replayed_wherever_its_long_names_are) {
+    static const char bytes[20000];
+    for (size_t size = 100; size < sizeof bytes; size += size < 300 ? 1 : size)
+        for (size_t long_at = 0; long_at < 3; long_at++) {
+            blitzdb_element members[] = {
+                {"a", .size = 1}, {"b", .size = 1}, {"c", .size = 1}, {"stays", .size = 5}};
+            members[long_at] = (blitzdb_element){.data = bytes, .size = size};
+            OK(blitzdb_collection_add(db, T("k"), SET, 4, members, 0, NULL));
+
+            OK(blitzdb_collection_remove(db, T("k"), SET, 3, members, &outcome));
+
+            cr_assert_eq(outcome.removed, 3);
+        }
+    reopen();
+    cr_assert_str_eq(all(db, "k"), "stays");
+}
+
+/* A section whose log fails before its first change must refuse all writes. */
+Test(remove_in_place, reserves_nothing_in_the_log_if_no_member_exists) {
+    const blitzdb_section_options options = {sizeof options, .kind = BLITZDB_SECTION_WRITES, .whole = 1};
+    blitzdb_section *section;
+    blitzdb *inside;
+    fill("k", SET, 0, NAMES, 0);
+    OK(blitzdb_section_begin(db, &options, &section));
+    OK(blitzdb_section_handle(section, 0, &inside));
+
+    OK(blitzdb_collection_remove(inside, T("k"), SET, 20, every(1, NAMES, 20), &outcome));
+
+    cr_assert(outcome.removed == 0 && db->core->log.promised == 0);
+    OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+}

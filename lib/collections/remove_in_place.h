@@ -1,0 +1,19 @@
+/**
+ * @file
+ * @brief Removes several elements of a collection atomically, without copying pages.
+ *
+ * A removal needs memory only if its page is shared. So the pages are checked and room in the log is reserved
+ * before the first element is removed.
+ */
+#ifndef BZD_REMOVE_IN_PLACE_H
+#define BZD_REMOVE_IN_PLACE_H
+
+#include "collections/editing.h"
+
+/**
+ * Removes the elements with these names, as the only edits of a call. This returns BUSY if the caller has to
+ * remove them from a copy instead. Unless it returns OK, no element has changed.
+ */
+blitzdb_status bzd_remove_in_place(struct bzd_editing *editing, const blitzdb_element names[], size_t count);
+
+#endif
