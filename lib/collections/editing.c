@@ -208,10 +208,6 @@ static __attribute__((noinline)) blitzdb_status log_edits(struct bzd_editing *ed
     return status;
 }
 
-static bool is_logged(const struct bzd_editing *editing) {
-    return editing->subject.txn != NULL && editing->core->logging;
-}
-
 __attribute__((cold)) blitzdb_status
 bzd_editing_prepare(struct bzd_editing *editing, const struct bzd_edit *edit, const struct bzd_found *found) {
     const struct bzd_subject *subject = &editing->subject;
@@ -222,12 +218,12 @@ bzd_editing_prepare(struct bzd_editing *editing, const struct bzd_edit *edit, co
         return BLITZDB_BUSY;
     const blitzdb_status status =
         bzd_txn_prepare_edit(subject->txn, subject->txn_key, &editing->value, edit, found);
-    return status == BLITZDB_OK && is_logged(editing) ? log_edits(editing, edit) : status;
+    return status == BLITZDB_OK && bzd_editing_is_logged(editing) ? log_edits(editing, edit) : status;
 }
 
 __attribute__((noinline)) blitzdb_status bzd_editing_begin_in_place(struct bzd_editing *editing,
                                                                     struct bzd_record *record_out) {
-    if (!is_logged(editing))
+    if (!bzd_editing_is_logged(editing))
         return BLITZDB_OK;
     *record_out = record_of(editing);
     return bzd_txn_reserve(editing->subject.txn, record_out, editing->subject.is_all);
@@ -278,7 +274,7 @@ void bzd_editing_clear(struct bzd_editing *editing) {
 
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last) {
-    if (is_logged(editing) && log_edits(editing, edit) != BLITZDB_OK)
+    if (bzd_editing_is_logged(editing) && log_edits(editing, edit) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     editing->ways += 1 + (editing->value.trees[1].shape->is_hashed ? edit->count : 0);
     if (is_last && fits_in_place(editing, edit)) {
@@ -315,7 +311,7 @@ __attribute__((cold)) blitzdb_status bzd_editing_load(struct bzd_editing *editin
     blitzdb_status status = bzd_value_load_begin(&editing->value, load);
     if (status != BLITZDB_OK || load->taken == 0)
         return status;
-    if (is_logged(editing) && record_load(editing, load) != BLITZDB_OK)
+    if (bzd_editing_is_logged(editing) && record_load(editing, load) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     editing->ways += load->taken;
     editing->outcome.added += load->taken;
@@ -351,7 +347,7 @@ bzd_editing_remove_ranks(struct bzd_editing *editing, const uint32_t ranks[], si
         struct bzd_decoded member;
         bzd_place_at_rank(&place, tree, ranks[i]);
         is_in_place = is_in_place && !bzd_place_is_shared(&place);
-        if (!is_logged(editing))
+        if (!bzd_editing_is_logged(editing))
             continue;
         editing->value.type->decode(bzd_place_item(&place), &member);
         const struct bzd_edit edit = bzd_edit_of_removal(member.element.data, member.element.size);
@@ -379,7 +375,7 @@ blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint6
 __attribute__((cold)) blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank,
                                                         uint64_t count, const struct bzd_value *result) {
     const struct bzd_edit edit = {.kind = BZD_EDIT_CUT, .rank = rank, .count = count};
-    if (editing->core->logging && log_edits(editing, &edit) != BLITZDB_OK)
+    if (bzd_editing_is_logged(editing) && log_edits(editing, &edit) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     for (unsigned i = 0; i < BZD_TREES_MAX; i++)
         editing->value.trees[i].root = result->trees[i].root;

@@ -61,6 +61,12 @@ struct bzd_editing {
  */
 blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject subject, unsigned type);
 int64_t bzd_editing_now_ms(struct bzd_editing *editing);
+
+/** A value without a key is never logged. It is edited without locks, so `logging` must not be read for it.
+ */
+static inline bool bzd_editing_is_logged(const struct bzd_editing *editing) {
+    return editing->subject.txn != NULL && editing->core->logging;
+}
 /** Returns the time to record in a stream. It is the real time even in a section that replays changes. */
 int64_t bzd_editing_timestamp_ms(struct bzd_editing *editing);
 /** Appends an encoded edit to a buffer. The buffer uses `room` as its storage until it outgrows it. */

@@ -30,36 +30,40 @@ static blitzdb_status log_removals(struct bzd_editing *editing, const blitzdb_el
 
 /**
  * Lowers `*count` until the last name exists, and leaves the result of its search in `found`. Returns
- * NOT_FOUND if no name exists. It then logs the remaining names without searching, to reserve room for them.
- * They are logged from last to first, because the room that a buffer needs depends on the order of its edits.
+ * NOT_FOUND if no name exists. Otherwise it logs the remaining names without searching, only to reserve room
+ * for them. It uses the order of remove_names(), so the buffer cannot grow and move while the record points
+ * into it.
  */
-static blitzdb_status log_all(struct bzd_editing *editing, const blitzdb_element names[], size_t *count,
-                              struct bzd_found *found) {
+static blitzdb_status reserve_for_all(struct bzd_editing *editing, const blitzdb_element names[],
+                                      size_t *count, struct bzd_found *found) {
+    enum { NAME_SIZE_MAX = 32 * 1024 };
     while (bzd_editing_find(editing, bzd_element_name(&names[*count - 1]), found) == NULL)
         if (--*count == 0)
             return BLITZDB_NOT_FOUND;
     blitzdb_status status = BLITZDB_OK;
-    for (size_t i = *count; i-- > 0 && editing->core->logging && status == BLITZDB_OK;) {
+    for (size_t i = *count; i-- > 0 && bzd_editing_is_logged(editing) && status == BLITZDB_OK;) {
         const struct bzd_edit edit = bzd_edit_of_removal(names[i].data, names[i].size);
-        status = bzd_editing_prepare(editing, &edit, found);
+        /* A long name may be absent, and must then not take room in the log. */
+        status = names[i].size <= NAME_SIZE_MAX ? bzd_editing_prepare(editing, &edit, found) : BLITZDB_BUSY;
     }
     return status;
 }
 
 /**
  * Removes the names from last to first. With `owns_all`, no page is shared, so it searches only once for each
- * name. Those that exist are then logged again, which cannot fail, because log_all() has made room for all of
- * them. Without `owns_all`, it searches twice for all names but the last.
+ * name. Those that exist are then logged again, which cannot fail, because reserve_for_all() has made room
+ * for all of them. Without `owns_all`, it searches twice for all names but the last.
  */
 static blitzdb_status remove_names(struct bzd_editing *editing, const blitzdb_element names[], size_t count,
                                    bool owns_all) {
     struct bzd_value *value = &editing->value;
     struct bzd_record record;
     struct bzd_found found;
-    blitzdb_status status =
-        owns_all ? log_all(editing, names, &count, &found) : log_removals(editing, names, count, &found);
+    blitzdb_status status = owns_all ? reserve_for_all(editing, names, &count, &found)
+                                     : log_removals(editing, names, count, &found);
     if (status == BLITZDB_OK)
         status = bzd_editing_begin_in_place(editing, &record);
+    /* The edits are logged again, either below or by the caller after BUSY. */
     if (status != BLITZDB_OK || owns_all)
         editing->edits.size = 0;
     if (status != BLITZDB_OK)
@@ -69,13 +73,14 @@ static blitzdb_status remove_names(struct bzd_editing *editing, const blitzdb_el
         const struct bzd_edit edit = bzd_edit_of_removal(names[i].data, names[i].size);
         if (i + 1 < count) /* The result of the search for the last name is still valid. */
             value->type->find(value->trees, bzd_element_name(&names[i]), &found);
-        if (found.is_there && owns_all && editing->core->logging)
+        if (found.is_there && owns_all && bzd_editing_is_logged(editing))
             status = bzd_editing_prepare(editing, &edit, &found);
-        BZD_INVARIANT(status == BLITZDB_OK && editing->edits.capacity == capacity);
+        BZD_ASSERT(status == BLITZDB_OK && editing->edits.capacity == capacity);
         editing->outcome.removed +=
             found.is_there && value->type->apply(value->trees, &edit, &found) == BLITZDB_OK;
     }
-    record.value.size = editing->edits.size;
+    (void)capacity;
+    record.value.size = editing->edits.size; /* This may be less than the reserved room. */
     return bzd_editing_end_in_place(editing, &record, BLITZDB_OK);
 }
 
@@ -90,6 +95,7 @@ blitzdb_status bzd_remove_in_place(struct bzd_editing *editing, const blitzdb_el
     const struct bzd_heap *heap = value->trees->home.heap;
     const bool has_deadlines = bzd_value_has_deadlines(value);
     const uint64_t length = bzd_value_length(value, has_deadlines ? bzd_editing_now_ms(editing) : 0);
+    /* With as many names as elements, the key might have to be deleted. */
     if (count >= length || !bzd_editing_allows_in_place(editing))
         return BLITZDB_BUSY;
     const bool owns_all = count > length / CHECK_RATIO_MAX && !has_deadlines &&

@@ -499,3 +499,15 @@ Test(remove_in_place, reserves_nothing_in_the_log_if_no_member_exists) {
     cr_assert(outcome.removed == 0 && db->core->log.promised == 0);
     OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
 }
+
+Test(remove_in_place, reserves_nothing_in_the_log_for_a_huge_absent_name) {
+    static const char huge[4 << 20];
+    const blitzdb_element members[] = {{huge, .size = sizeof huge}, {"a", .size = 1}};
+    OK(add(db, "k", SET, "a b c", 0));
+
+    OK(blitzdb_collection_remove(db, T("k"), SET, 2, members, &outcome));
+
+    cr_assert_lt(db->core->log.collecting.capacity, sizeof huge);
+    reopen();
+    cr_assert_str_eq(all(db, "k"), "b c");
+}
