@@ -20,7 +20,7 @@ set(rare
     "^memory/arena_drain"
     "^order/"
     "^os/(dir|env|file|fork|listing|mapping|path|temp)"
-    "^pages/tree_(defrag|unshare)"
+    "^pages/tree_(defrag|survey|unshare)"
     "^recovery/(loader|recovery|progress)"
     "^snapshot/(backup|checkpoint|manifest|pace|retention|snapshot_)"
     "^store/(attachment|compact|defrag_schedule|key_events)"
@@ -32,7 +32,7 @@ set(hot
     "${fastest}"
     "^api/db_(read|write)[.]"
     "^base/crc32c"
-    "^collections/(editing|request|db_collection_write)"
+    "^collections/(editing|db_collection_write)"
     "^index/(pairs|words)"
     "^json/(parser|node)"
     "^memory/arena[.]"
@@ -47,7 +47,7 @@ set(hot
     "^write/direct"
     "^write/txn(_log)?[.]")
 # Every insertion or collection read runs these files. They are optimized for size, but with more inlining.
-set(warm "^(pages|table)/|^types/value[.]|^collections/reading|^store/partition")
+set(warm "^(pages|table)/|^types/value[.]|^collections/(reading|request)|^store/partition")
 # These files can be on the stack while a caller's callback runs, so they need unwind tables. The frames of other
 # files are described for debuggers only.
 set(unwound
@@ -84,7 +84,7 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
     endif()
     set(dense -fno-align-functions -fno-align-jumps -fno-align-loops -fno-reorder-blocks-and-partition
               --param=max-grow-copy-bb-insns=1)
-    set(denser -fno-caller-saves -fno-thread-jumps -fno-partial-inlining -fno-tree-ch
+    set(denser -fno-caller-saves -fno-thread-jumps -fno-partial-inlining -fno-tree-ch -fno-tree-dominator-opts -fno-tree-pre
                --param=min-crossjump-insns=1) # not for the paths of GET and SET
     set(scalar -fno-tree-slp-vectorize) # Outside numeric loops, packing fields into vectors only makes code longer.
     set(folding_linker gold) # lld cannot run the link-time optimizer of gcc.
@@ -127,7 +127,7 @@ foreach(source IN LISTS sources)
         endif()
     endif()
     set(smaller ${dense})
-    if(NOT name MATCHES "${fastest}|^table/table[.]|^api/db_write[.]")
+    if(name MATCHES "^pages/|^api/db_read_many" OR NOT name MATCHES "${fastest}|^table/table[.]|^api/db_write[.]")
         list(APPEND smaller ${denser})
         if(NOT name MATCHES "^vector/|^strings/|^query/field_distance")
             list(APPEND smaller ${scalar})

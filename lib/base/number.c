@@ -27,9 +27,10 @@ bool bzd_parse_integer(struct bzd_slice text, int64_t *number_out) {
 
     uint64_t magnitude = 0;
     for (; left > 0; at++, left--) {
-        if (!is_digit(*at))
+        const uint64_t digit = (uint64_t)(unsigned char)*at - '0';
+        if (digit > 9)
             return false;
-        magnitude = magnitude * 10 + (uint64_t)(*at - '0');
+        magnitude = magnitude * 10 + digit;
     }
     if (magnitude > (uint64_t)INT64_MAX + negative)
         return false;

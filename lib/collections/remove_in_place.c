@@ -28,80 +28,96 @@ static blitzdb_status log_removals(struct bzd_editing *editing, const blitzdb_el
     return status;
 }
 
+/** Removes a name that the type's `find` has searched for, if it exists. Its pages must not be shared. */
+static void remove_found(struct bzd_editing *editing, const struct bzd_edit *edit, struct bzd_found *found) {
+    struct bzd_value *value = &editing->value;
+    editing->outcome.removed +=
+        found->is_there && value->type->apply(value->trees, edit, found) == BLITZDB_OK;
+}
+
+/** Checks and logs each name first, and then searches for it again to remove it. */
+static blitzdb_status check_and_remove(struct bzd_editing *editing, const blitzdb_element names[],
+                                       size_t count) {
+    struct bzd_record record;
+    struct bzd_found found;
+    blitzdb_status status = log_removals(editing, names, count, &found);
+    if (status == BLITZDB_OK)
+        status = bzd_editing_begin_in_place(editing, &record);
+    if (status != BLITZDB_OK)
+        return status;
+    for (size_t i = count; i-- > 0;) {
+        const struct bzd_edit edit = bzd_edit_of_removal(names[i].data, names[i].size);
+        if (i + 1 < count) /* The result of the search for the last name is still valid. */
+            editing->value.type->find(editing->value.trees, bzd_element_name(&names[i]), &found);
+        remove_found(editing, &edit, &found);
+    }
+    return bzd_editing_end_in_place(editing, &record, BLITZDB_OK);
+}
+
 /**
- * Lowers `*count` until the last name exists, and leaves the result of its search in `found`. Returns
- * NOT_FOUND if no name exists. Otherwise it logs the remaining names without searching, only to reserve room
- * for them. It uses the order of remove_names(), so the buffer cannot grow and move while the record points
- * into it.
+ * Logs all names without searching, only to reserve room for them. It uses the order of remove_owned(), so
+ * the buffer cannot grow and move while the record points into it.
  */
 static blitzdb_status reserve_for_all(struct bzd_editing *editing, const blitzdb_element names[],
-                                      size_t *count, struct bzd_found *found) {
+                                      size_t count, const struct bzd_found *found,
+                                      struct bzd_record *record_out) {
     enum { NAME_SIZE_MAX = 32 * 1024 };
-    while (bzd_editing_find(editing, bzd_element_name(&names[*count - 1]), found) == NULL)
-        if (--*count == 0)
-            return BLITZDB_NOT_FOUND;
     blitzdb_status status = BLITZDB_OK;
-    for (size_t i = *count; i-- > 0 && bzd_editing_is_logged(editing) && status == BLITZDB_OK;) {
+    for (size_t i = count; i-- > 0 && bzd_editing_is_logged(editing) && status == BLITZDB_OK;) {
         const struct bzd_edit edit = bzd_edit_of_removal(names[i].data, names[i].size);
         /* A long name may be absent, and must then not take room in the log. */
         status = names[i].size <= NAME_SIZE_MAX ? bzd_editing_prepare(editing, &edit, found) : BLITZDB_BUSY;
     }
-    return status;
+    return status == BLITZDB_OK ? bzd_editing_begin_in_place(editing, record_out) : status;
 }
 
 /**
- * Removes the names from last to first. With `owns_all`, no page is shared, so it searches only once for each
- * name. Those that exist are then logged again, which cannot fail, because reserve_for_all() has made room
- * for all of them. Without `owns_all`, it searches twice for all names but the last.
+ * Removes names from a collection that shares no page, with one search for each. The names that exist are
+ * logged again, which cannot fail, because there is room for all names. Returns NOT_FOUND if none exists.
  */
-static blitzdb_status remove_names(struct bzd_editing *editing, const blitzdb_element names[], size_t count,
-                                   bool owns_all) {
-    struct bzd_value *value = &editing->value;
+static blitzdb_status remove_owned(struct bzd_editing *editing, const blitzdb_element names[], size_t count) {
     struct bzd_record record;
     struct bzd_found found;
-    blitzdb_status status = owns_all ? reserve_for_all(editing, names, &count, &found)
-                                     : log_removals(editing, names, count, &found);
-    if (status == BLITZDB_OK)
-        status = bzd_editing_begin_in_place(editing, &record);
-    /* The edits are logged again, either below or by the caller after BUSY. */
-    if (status != BLITZDB_OK || owns_all)
-        editing->edits.size = 0;
+    while (bzd_editing_find(editing, bzd_element_name(&names[count - 1]), &found) == NULL)
+        if (--count == 0)
+            return BLITZDB_NOT_FOUND;
+    blitzdb_status status = reserve_for_all(editing, names, count, &found, &record);
     if (status != BLITZDB_OK)
-        return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
+        return status;
     const size_t capacity = editing->edits.capacity;
+    editing->edits.size = 0;
     for (size_t i = count; i-- > 0;) {
         const struct bzd_edit edit = bzd_edit_of_removal(names[i].data, names[i].size);
-        if (i + 1 < count) /* The result of the search for the last name is still valid. */
-            value->type->find(value->trees, bzd_element_name(&names[i]), &found);
-        if (found.is_there && owns_all && bzd_editing_is_logged(editing))
+        if (i + 1 < count)
+            editing->value.type->find(editing->value.trees, bzd_element_name(&names[i]), &found);
+        if (found.is_there && bzd_editing_is_logged(editing))
             status = bzd_editing_prepare(editing, &edit, &found);
         BZD_ASSERT(status == BLITZDB_OK && editing->edits.capacity == capacity);
-        editing->outcome.removed +=
-            found.is_there && value->type->apply(value->trees, &edit, &found) == BLITZDB_OK;
+        remove_found(editing, &edit, &found);
     }
     (void)capacity;
     record.value.size = editing->edits.size; /* This may be less than the reserved room. */
     return bzd_editing_end_in_place(editing, &record, BLITZDB_OK);
 }
 
-blitzdb_status bzd_remove_in_place(struct bzd_editing *editing, const blitzdb_element names[], size_t count) {
-    /*
-     * These are limits for the length of the collection divided by the number of names. Below the first
-     * limit, checking all pages for sharing costs less than searching twice for each name. Below the second
-     * limit, copying the pages costs less than searching twice.
-     */
-    enum { CHECK_RATIO_MAX = 256, COPY_RATIO_MAX = 32 };
+static blitzdb_status remove_names(struct bzd_editing *editing, const blitzdb_element names[], size_t count) {
+    /* With fewer elements than this for each name, copying the pages costs less than searching twice. */
+    enum { ELEMENTS_FOR_NAME = 32 };
     const struct bzd_value *value = &editing->value;
-    const struct bzd_heap *heap = value->trees->home.heap;
     const bool has_deadlines = bzd_value_has_deadlines(value);
     const uint64_t length = bzd_value_length(value, has_deadlines ? bzd_editing_now_ms(editing) : 0);
     /* With as many names as elements, the key might have to be deleted. */
     if (count >= length || !bzd_editing_allows_in_place(editing))
         return BLITZDB_BUSY;
-    const bool owns_all = count > length / CHECK_RATIO_MAX && !has_deadlines &&
-                          !bzd_txn_needs_reverse(editing->subject.txn, editing->subject.txn_key) &&
-                          bzd_tree_owns_all(heap, value->trees[0].root) &&
-                          bzd_tree_owns_all(heap, value->trees[1].root);
-    return owns_all || count < length / COPY_RATIO_MAX ? remove_names(editing, names, count, owns_all)
-                                                       : BLITZDB_BUSY;
+    if (!has_deadlines && !bzd_txn_needs_reverse(editing->subject.txn, editing->subject.txn_key) &&
+        bzd_tree_owns_all(&value->trees[0], count) && bzd_tree_owns_all(&value->trees[1], count))
+        return remove_owned(editing, names, count);
+    return count < length / ELEMENTS_FOR_NAME ? check_and_remove(editing, names, count) : BLITZDB_BUSY;
+}
+
+blitzdb_status bzd_remove_in_place(struct bzd_editing *editing, const blitzdb_element names[], size_t count) {
+    const blitzdb_status status = remove_names(editing, names, count);
+    if (status != BLITZDB_OK) /* After BUSY, the caller logs the edits again. */
+        editing->edits.size = 0;
+    return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
 }

@@ -94,7 +94,7 @@ void bzd_run_unlink(struct bzd_arena *arena, struct bzd_run *run) {
 /* -- Blocks of a class ----------------------------------------------------------------------------- */
 
 /** Creates a run for a class that has no run with room. Returns false if there is no memory. */
-static bool make_run(struct bzd_arena *arena, unsigned class_index) {
+static __attribute__((cold, noinline)) bool make_run(struct bzd_arena *arena, unsigned class_index) {
     unsigned span_count = bzd_class_spans(bzd_class_size(class_index));
     unsigned span;
     size_t size = (size_t)span_count * BZD_SPAN_SIZE, rest = size % bzd_class_size(class_index);
@@ -224,7 +224,8 @@ static void free_small(struct bzd_arena *arena, struct bzd_region *region, struc
 
 /* -- Blocks that are a run or a region -------------------------------------------------------------- */
 
-static blitzdb_status alloc_run(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
+static __attribute__((cold)) blitzdb_status alloc_run(struct bzd_arena *arena, size_t size,
+                                                      bzd_ref *ref_out) {
     unsigned span;
     struct bzd_region *region = bzd_region_take(arena, BZD_REGION_BLOCKS, spans_for(size), size, &span);
     if (region == NULL)

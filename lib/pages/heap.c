@@ -107,7 +107,9 @@ void bzd_heap_free(struct bzd_heap *heap, bzd_ref ref, size_t size) {
 }
 
 static bool loses_last_owner(const struct bzd_heap *heap, bzd_ref ref) {
-    return atomic_fetch_sub_explicit(&bzd_heap_head(heap, ref)->owners, 1, memory_order_acq_rel) == 1;
+    const uint32_t owners =
+        atomic_fetch_sub_explicit(&bzd_heap_head(heap, ref)->owners, 1, memory_order_acq_rel);
+    return (owners & ~BZD_MAY_SHARE_BELOW) == 1;
 }
 
 static void free_block(struct freeing *freeing, bzd_ref ref, size_t size) {

@@ -108,7 +108,7 @@ static inline void bzd_heap_retain(const struct bzd_heap *heap, bzd_ref ref) {
 }
 
 static inline bool bzd_head_is_shared(const struct bzd_head *head) {
-    return atomic_load_explicit(&head->owners, memory_order_acquire) > 1;
+    return (atomic_load_explicit(&head->owners, memory_order_acquire) & (BZD_MAY_SHARE_BELOW - 2)) != 0;
 }
 
 /** Decrements the reference count of a page or node, and frees it with its last owner. `ref` may be 0. */

@@ -4,8 +4,9 @@
  *
  *     node   an inner node with up to 32 children, which are all nodes or all pages. For each child it has
  *            the lowest key, the item count, the memory and a lower bound of the deadlines.
- *     page   a leaf: | head | a tag for each item, if hashed | a size for each item | the items' bytes |
- *            A *tag* is the lowest byte of an item's hash.
+ *     page   a leaf: | head | a tag for each item, if hashed | a size for each item | gap | items' bytes |
+ *            A *tag* is the lowest byte of an item's hash. Some of the block's unused bytes may form a *gap*,
+ *            whose first byte holds its size. It lets most of the page stay in place when an item changes.
  *     intset a root page that holds only integers, in a few bits each; see intset.h
  *     blob   one item that is too long for a page, or whose address must stay the same. In its place, the
  *            page has the size 255 and a *stub*, which holds the blob's reference and the item's size.
@@ -35,19 +36,26 @@ enum bzd_head_flags {
     BZD_IS_COMPACT = 16,   /**< set in all pages of a compact tree; see place.h */
     BZD_IS_ALIAS = 32,
     BZD_IS_INTSET = 64,
+    BZD_HAS_GAP = 128,
 };
 
 /** The deadline of something that does not expire. */
 #define BZD_NEVER INT64_MAX
 
+/**
+ * This bit is set beside the reference count of a node if a block below it may have other owners. A node gets
+ * it when it is created and when its children get another owner. Only bzd_tree_owns_all() clears it.
+ */
+#define BZD_MAY_SHARE_BELOW (UINT32_C(1) << 31)
+
 /** The header with which every block begins. */
 struct bzd_head {
-    _Atomic uint32_t owners;
+    _Atomic uint32_t owners; /**< the reference count, and ::BZD_MAY_SHARE_BELOW */
     uint8_t flags;
     uint8_t count; /**< the number of items or children */
     /**
-     * In a page, the bytes in use after the head. In a node, the levels of nodes below it. In an intset, the
-     * number of integers. In a blob, its surplus (bzd_heap_alloc_blob()).
+     * In a page, the offset in `bytes` at which the last item ends. In a node, the levels of nodes below it.
+     * In an intset, the number of integers. In a blob, its surplus (bzd_heap_alloc_blob()).
      */
     uint16_t size;
 };
@@ -165,8 +173,12 @@ static inline const uint8_t *bzd_page_sizes(const struct bzd_page *page) {
     return page->bytes + ((page->head.flags & BZD_HAS_TAGS) != 0 ? page->head.count : 0);
 }
 
+static inline unsigned bzd_page_gap(const struct bzd_page *page) {
+    return (page->head.flags & BZD_HAS_GAP) != 0 ? bzd_page_sizes(page)[page->head.count] : 0;
+}
+
 static inline const uint8_t *bzd_page_bodies(const struct bzd_page *page) {
-    return bzd_page_sizes(page) + page->head.count;
+    return bzd_page_sizes(page) + page->head.count + bzd_page_gap(page);
 }
 
 /** Returns the bytes that an item with this size byte takes in its page. */

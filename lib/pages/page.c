@@ -6,7 +6,7 @@
 
 #include "base/prefetch.h"
 
-enum { HEAD_SIZE = offsetof(struct bzd_page, bytes), FEW_ITEMS = 24 };
+enum { HEAD_SIZE = offsetof(struct bzd_page, bytes), FEW_ITEMS = 24, HALF_PAGE = BZD_PAGE_ITEMS / 2 };
 
 /** Adds up eight bytes in pairs, and returns four sums of 16 bits. */
 static inline uint64_t in_pairs(uint64_t word) {
@@ -37,14 +37,14 @@ static inline size_t sum_of(const uint8_t *sizes, size_t count) {
 }
 
 /**
- * Works like sum_of() for fewer than 128 bytes, but may read ::BZD_PAGE_ITEMS bytes. It masks out the extra
- * bytes instead of looping, because the end of a loop over `count` bytes would usually be mispredicted.
+ * Works like sum_of() for up to HALF_PAGE bytes, but may read that many. It masks out the extra bytes instead
+ * of looping, because the end of a loop over `count` bytes would usually be mispredicted.
  */
 static inline size_t masked_sum_of(const uint8_t *sizes, unsigned count) {
 #if defined(__SSE2__)
     __m128i halves = _mm_setzero_si128(), left = _mm_set1_epi8((char)count);
     const __m128i lanes = _mm_setr_epi8(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15);
-    for (size_t i = 0; i < BZD_PAGE_ITEMS; i += 16, left = _mm_sub_epi8(left, _mm_set1_epi8(16))) {
+    for (size_t i = 0; i < HALF_PAGE; i += 16, left = _mm_sub_epi8(left, _mm_set1_epi8(16))) {
         const __m128i wanted =
             _mm_and_si128(_mm_cmpgt_epi8(left, lanes), _mm_loadu_si128((const void *)(sizes + i)));
         halves = _mm_add_epi64(halves, _mm_sad_epu8(wanted, _mm_setzero_si128()));
@@ -80,13 +80,23 @@ const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index) {
     if ((page->head.flags & BZD_HAS_BLOBS) != 0)
         return body + sum_of_bodies(sizes, index);
     /* A loop is faster in a small page, and at the head of a queue. */
-    const bool is_far = index > 1 && page->head.count > FEW_ITEMS && end - sizes >= BZD_PAGE_ITEMS;
-    return body + (is_far ? masked_sum_of(sizes, index) : sum_of(sizes, index));
+    if (index <= 1 || page->head.count <= FEW_ITEMS || end - sizes < index + HALF_PAGE)
+        return body + sum_of(sizes, index);
+    /* In the second half of a page, the sizes from `index` on are subtracted from its end. */
+    const size_t mask = 0 - (size_t)(index > HALF_PAGE);
+    const size_t sum =
+        masked_sum_of(sizes + (index & mask), index + ((page->head.count - 2 * index) & (unsigned)mask));
+    return body + sum + (((size_t)(end - body) - 2 * sum) & mask);
 }
 
 void bzd_page_prefetch(const struct bzd_page *page) {
-    for (size_t at = 64; at < page->head.size; at += 64)
-        bzd_prefetch(page->bytes + at);
+    /* Three lines in each step take fewer instructions. The last step may prefetch beyond the page. */
+    for (const uint8_t *line = page->bytes + 64, *end = page->bytes + page->head.size; line < end;
+         line += 3 * 64) {
+        bzd_prefetch(line);
+        bzd_prefetch(line + 64);
+        bzd_prefetch(line + 128);
+    }
 }
 
 uint64_t bzd_page_bytes_with(const struct bzd_page *page, unsigned index, const uint8_t *body,
@@ -180,7 +190,7 @@ bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_c
     struct bzd_page *page = allocate(home, size, &ref);
     if (page == NULL)
         return 0;
-    write_head(page, flags & ~(unsigned)BZD_HAS_BLOBS, count, size);
+    write_head(page, flags & ~(unsigned)(BZD_HAS_BLOBS | BZD_HAS_GAP), count, size);
     for (unsigned i = 0; i < count; at += bzd_body_size(cells[i++].size)) {
         write_cell(page, i, at, &cells[i]);
         if (cells[i].size == BZD_BLOB_MARK)
@@ -191,22 +201,53 @@ bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_c
 
 /* -- Changing ---------------------------------------------------------------------------------------- */
 
-/**
- * Returns the block for a page that changes its size, or NULL if there is no memory. A page that still fits
- * keeps its block if the page grows, if it leaves little of the block unused, or if no smaller block is
- * available. So a queue that grows and shrinks by a few items does not move.
- */
-static inline struct bzd_page *block_for(const struct bzd_page_change *change, size_t size) {
+/** Returns true if a page that shrinks to `size` bytes would leave too much of its block unused. */
+static inline bool is_wasteful(const struct bzd_page_change *change, size_t size) {
     enum { SLACK = 64 };
+    const size_t block_size = change->page->block_size;
+    return block_size - HEAD_SIZE - size > SLACK + block_size / 8 + change->spare_max;
+}
+
+/**
+ * Returns the block for a page whose items will take `size` bytes, or NULL if there is no memory. A page that
+ * still fits keeps its block if the page grows, if it leaves little of the block unused, or if no smaller
+ * block is available. So a queue that grows and shrinks by a few items does not move.
+ */
+static inline struct bzd_page *block_for(const struct bzd_page_change *change, size_t size, bool grows) {
     struct bzd_page *page = change->page;
     const size_t spare_max = change->spare_max;
     bool fits = HEAD_SIZE + size <= page->block_size;
-    if (fits && (size > page->head.size ||
-                 page->block_size - HEAD_SIZE - size <= SLACK + page->block_size / 8u + spare_max))
+    if (fits && (grows || !is_wasteful(change, size)))
         return page;
     struct bzd_page *other =
         allocate(change->home, ((HEAD_SIZE + size + spare_max) & ~spare_max) - HEAD_SIZE, change->ref);
     return other == NULL && fits ? page : other;
+}
+
+/** The bytes of a page that a change keeps and adds. Differences are modulo SIZE_MAX + 1. */
+struct change_sizes {
+    size_t before, after; /**< the bodies before and after the changed items */
+    size_t index_growth;  /**< the difference in the tags and size bytes */
+    size_t body_growth;   /**< the difference in the bodies */
+    size_t total;         /**< the size of all items after the change */
+};
+
+/**
+ * Chooses the gap of a changed page, which will be in `block`. If possible, the gap makes up for the change,
+ * so that only the bodies before the changed items or only those after them move, whichever are fewer.
+ */
+static inline size_t choose_gap(const struct bzd_page *old, const struct bzd_page *block,
+                                const struct change_sizes *sizes) {
+    enum { INDEX_SHARE = 8 };
+    const size_t unused = block->block_size - HEAD_SIZE - sizes->total;
+    const size_t gap_max = unused < UINT8_MAX ? unused : UINT8_MAX;
+    const size_t moving_after = bzd_page_gap(old) - sizes->index_growth;
+    const size_t moving_before = moving_after - sizes->body_growth;
+    if (block == old && sizes->before < sizes->after && moving_before <= gap_max)
+        return moving_before;
+    if (sizes->before == 0) /* A queue that changes at its head will probably do the same again. */
+        return sizes->index_growth == 1 ? gap_max : 0;
+    return block == old && moving_after <= gap_max ? moving_after : gap_max / INDEX_SHARE;
 }
 
 static inline void move_bytes(uint8_t *to, const uint8_t *from, size_t size) {
@@ -218,47 +259,90 @@ static inline void move_bytes(uint8_t *to, const uint8_t *from, size_t size) {
 static bool exchange(struct bzd_page_change *change, unsigned removed, const struct bzd_cell *cell) {
     const bzd_ref old_ref = *change->ref;
     const struct bzd_page *old = change->page;
-    const unsigned index = change->index;
-    const unsigned flags = old->head.flags, count = old->head.count, added = cell != NULL;
-    const size_t tags = index_size(flags) - 1;
+    const unsigned index = change->index, flags = old->head.flags, added = cell != NULL;
+    const size_t count = old->head.count, new_count = count + added - removed, tags = index_size(flags) - 1;
     const uint8_t *from = old->bytes, *sizes = from + count * tags, *body = change->body;
+    const uint8_t *bodies = bzd_page_bodies(old);
     const uint8_t *rest = removed == 1   ? body + bzd_body_size(sizes[index])
                           : removed == 0 ? body
                                          : bzd_page_body(old, index + removed);
-    /*
-     * Three byte ranges have to move. They begin at the first tag, the first size byte and the first body
-     * after the changed items.
-     */
-    const size_t more = (size_t)added - removed, tags_size = tags * (count - removed);
-    const size_t sizes_at = (count + more) * tags + index + added,
-                 at = (size_t)(body - from) + more * (tags + 1);
-    const size_t rest_at = at + (added ? bzd_body_size(cell->size) : 0);
-    const size_t rest_size = (size_t)(from + old->head.size - rest), size = rest_at + rest_size;
-    if (tags > 0) /* Prefetch the page, because a search by hash has loaded only a small part of it. */
-        bzd_page_prefetch(old);
-    struct bzd_page *page = block_for(change, size);
+    const size_t body_size = added ? bzd_body_size(cell->size) : 0, index_end = new_count * (tags + 1);
+    struct change_sizes kept = {.before = (size_t)(body - bodies),
+                                .after = (size_t)(from + old->head.size - rest),
+                                .index_growth = (new_count - count) * (tags + 1),
+                                .body_growth = body_size - (size_t)(rest - body)};
+    kept.total = index_end + kept.before + body_size + kept.after;
+    struct bzd_page *page = block_for(change, kept.total, added && body + body_size >= rest);
     if (page == NULL)
         return false;
+    const size_t gap = choose_gap(old, page, &kept);
     if ((flags & BZD_HAS_BLOBS) != 0)
         bzd_heap_release_blobs(change->home.heap, sizes + index, removed, body);
-    uint8_t *to = page->bytes;
+    uint8_t *to = page->bytes, *new_bodies = to + index_end + gap, *new_body = new_bodies + kept.before;
+    /*
+     * Up to four ranges move: the tags after the change with the size bytes before it, the size bytes after
+     * it, and the bodies before and after it. A range must not overwrite one that has yet to move.
+     */
+    const size_t middle_size = tags * (count - removed), sizes_after = count - removed - index;
     move_bytes(to, from, index);
-    if (added > removed) { /* When the page grows, the last range has to move first. */
-        move_bytes(to + rest_at, rest, rest_size);
-        move_bytes(to + sizes_at, sizes + index, at - sizes_at);
-        move_bytes(to + index + 1, from + index, tags_size);
-    } else {
-        move_bytes(to + index + added, from + index + removed, tags_size);
-        move_bytes(to + sizes_at, sizes + index + removed, at - sizes_at);
-        move_bytes(to + rest_at, rest, rest_size);
+    if (added <= removed) {
+        move_bytes(to + index + added, from + index + removed, middle_size);
+        move_bytes(to + index_end - sizes_after, sizes + index + removed, sizes_after);
     }
-    write_head(page, flags, count + added - removed, size);
+    const bool moves_left = (size_t)(new_bodies - to) < (size_t)(bodies - from);
+    if (moves_left)
+        move_bytes(new_bodies, bodies, kept.before);
+    move_bytes(new_body + body_size, rest, kept.after);
+    if (!moves_left)
+        move_bytes(new_bodies, bodies, kept.before);
+    if (added > removed) {
+        move_bytes(to + index_end - sizes_after, sizes + index, sizes_after);
+        move_bytes(to + index + 1, from + index, middle_size);
+    }
+    write_head(page, gap > 0 ? flags | BZD_HAS_GAP : flags & ~(unsigned)BZD_HAS_GAP, (unsigned)new_count,
+               kept.total + gap);
+    if (gap > 0)
+        to[index_end] = (uint8_t)gap;
     if (cell != NULL)
-        write_cell(page, index, at, cell);
+        write_cell(page, index, (size_t)(new_body - to), cell);
     if (page != old)
         bzd_heap_free(change->home.heap, old_ref, old->block_size);
     change->page = page;
-    change->body = to + at;
+    change->body = new_body;
+    return true;
+}
+
+/**
+ * Appends an item, if the gap and the end of the block have room for it, so that no body has to move. It
+ * must leave a gap.
+ */
+static inline bool append_in_place(struct bzd_page_change *change, const struct bzd_cell *cell) {
+    struct bzd_page *page = change->page;
+    const unsigned count = page->head.count, gap = bzd_page_gap(page), end = page->head.size;
+    const unsigned index_growth = (unsigned)index_size(page->head.flags),
+                   size = end + bzd_body_size(cell->size);
+    if (change->index < count || gap <= index_growth || HEAD_SIZE + size > page->block_size)
+        return false;
+    if (index_growth > 1)
+        memmove(page->bytes + count + 1, page->bytes + count, count);
+    write_head(page, page->head.flags, count + 1, size);
+    page->bytes[(count + 1) * index_growth] = (uint8_t)(gap - index_growth);
+    write_cell(page, count, end, cell);
+    return true;
+}
+
+/** Removes the last item by widening the gap, unless the item is a blob or the page should be rearranged. */
+static inline bool truncate_in_place(const struct bzd_page_change *change) {
+    struct bzd_page *page = change->page;
+    const unsigned count = change->index, index_growth = (unsigned)index_size(page->head.flags);
+    const unsigned gap = bzd_page_gap(page) + index_growth, size = (unsigned)(change->body - page->bytes);
+    if (count + 1 < page->head.count || bzd_page_sizes(page)[count] == BZD_BLOB_MARK || gap > UINT8_MAX ||
+        is_wasteful(change, size - gap))
+        return false;
+    if (index_growth > 1)
+        memmove(page->bytes + count, page->bytes + count + 1, count);
+    write_head(page, page->head.flags | BZD_HAS_GAP, count, size);
+    page->bytes[count * index_growth] = (uint8_t)gap;
     return true;
 }
 
@@ -352,7 +436,7 @@ blitzdb_status bzd_page_put(struct bzd_page_change *change, bool replaces, const
         if (old_size == BZD_BLOB_MARK)
             bzd_heap_release_blobs(heap, &cell.size, 1, change->body);
         bzd_copy_short(change->body, body, bzd_body_size(cell.size));
-    } else if (!exchange(change, replaces, &cell)) {
+    } else if (!append_in_place(change, &cell) && !exchange(change, replaces, &cell)) {
         bzd_heap_release_blobs(heap, &cell.size, 1, body);
         return BLITZDB_NO_MEMORY;
     }
@@ -393,6 +477,19 @@ __attribute__((cold)) bool bzd_page_replace_front(const struct bzd_page_change *
 }
 
 void bzd_page_remove(struct bzd_page_change *change, unsigned count) {
-    /* This cannot fail, because the rest fits into the block. */
-    (void)exchange(change, count, NULL);
+    if (!truncate_in_place(change))
+        (void)exchange(change, count, NULL); /* This cannot fail, because the rest fits into the block. */
+}
+
+void bzd_page_remove_unordered(struct bzd_page_change *change) {
+    struct bzd_page *page = change->page;
+    const unsigned last = page->head.count - 1u, size = bzd_page_sizes(page)[last];
+    if (size == bzd_page_sizes(page)[change->index] && size != BZD_BLOB_MARK) {
+        uint8_t *last_body = page->bytes + page->head.size - size;
+        page->bytes[change->index] = page->bytes[last];
+        memmove(change->body, last_body, size);
+        change->index = last;
+        change->body = last_body;
+    }
+    bzd_page_remove(change, 1);
 }

@@ -96,7 +96,7 @@ unsigned bzd_page_count_blobs(const struct bzd_page *page);
 /** Returns the sum of bzd_item_weight() over the items of a page. */
 static inline size_t bzd_page_weight(const struct bzd_page *page, size_t blob_weight) {
     const bool has_blobs = (page->head.flags & BZD_HAS_BLOBS) != 0;
-    return page->head.size + (has_blobs ? bzd_page_count_blobs(page) * blob_weight : 0);
+    return page->head.size - bzd_page_gap(page) + (has_blobs ? bzd_page_count_blobs(page) * blob_weight : 0);
 }
 
 /** The position of a change in a page that has a single owner. If the page moves, the position is updated. */
@@ -121,5 +121,7 @@ blitzdb_status bzd_page_put(struct bzd_page_change *change, bool replaces, const
 bool bzd_page_replace_front(const struct bzd_page_change *change, size_t old_front_size,
                             struct bzd_slice front);
 void bzd_page_remove(struct bzd_page_change *change, unsigned count);
+/** Removes one item of a page with tags. If the last item has the same size, it takes its position. */
+void bzd_page_remove_unordered(struct bzd_page_change *change);
 
 #endif

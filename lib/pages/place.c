@@ -1,5 +1,9 @@
 #include "pages/place.h"
 
+#if defined(__SSE2__)
+#include <emmintrin.h>
+#endif
+
 #include "base/prefetch.h"
 
 uint64_t bzd_tree_count(const struct bzd_heap *heap, bzd_ref root) {
@@ -17,19 +21,6 @@ uint64_t bzd_tree_bytes(const struct bzd_heap *heap, bzd_ref root) {
         return 0;
     const struct bzd_node *node = bzd_node_at(heap, root);
     return node != NULL ? node->bytes : bzd_page_bytes(bzd_heap_at(heap, root));
-}
-
-__attribute__((cold)) uint64_t bzd_tree_shared_bytes(const struct bzd_heap *heap, bzd_ref root,
-                                                     bool may_be_shared) {
-    if (root == 0 || (may_be_shared && bzd_head_is_shared(bzd_heap_head(heap, root))))
-        return bzd_tree_bytes(heap, root);
-    const struct bzd_node *node = bzd_node_at(heap, root);
-    if (node == NULL)
-        return bzd_page_shared_bytes(heap, bzd_heap_at(heap, root));
-    uint64_t bytes = 0;
-    for (unsigned i = 0; i < node->head.count; i++)
-        bytes += bzd_tree_shared_bytes(heap, bzd_node_refs(node)[i], true);
-    return bytes;
 }
 
 int64_t bzd_tree_due_ms(const struct bzd_heap *heap, bzd_ref root) {
@@ -61,63 +52,6 @@ bool bzd_tree_is_compact(const struct bzd_tree *tree) {
     if (node != NULL && node->keys[node->head.count - 1] != 0)
         return false;
     return bzd_page_is_compact(first_page(heap, tree->root));
-}
-
-static int64_t earliest_in_page(const struct bzd_tree *tree, int64_t after_ms) {
-    struct bzd_place place;
-    int64_t earliest_ms = BZD_NEVER;
-    bzd_place_at_rank(&place, tree, 0);
-    do {
-        int64_t deadline_ms = tree->shape->deadline(bzd_place_item(&place));
-        if (deadline_ms != 0 && deadline_ms > after_ms && deadline_ms < earliest_ms)
-            earliest_ms = deadline_ms;
-    } while (bzd_place_step(&place, false));
-    return earliest_ms;
-}
-
-__attribute__((cold)) int64_t bzd_tree_earliest_after_ms(const struct bzd_tree *tree, int64_t after_ms) {
-    int64_t earliest_ms = bzd_tree_due_ms(tree->home.heap, tree->root);
-    if (earliest_ms == BZD_NEVER)
-        return earliest_ms;
-    const struct bzd_node *node = bzd_node_at(tree->home.heap, tree->root);
-    if (node == NULL)
-        return earliest_in_page(tree, after_ms);
-    if (earliest_ms > after_ms)
-        return earliest_ms;
-    earliest_ms = BZD_NEVER;
-    for (unsigned i = 0; i < node->head.count; i++) {
-        int64_t due_ms = bzd_node_children(node)[i].due_ms;
-        if (due_ms <= after_ms)
-            due_ms = bzd_tree_earliest_after_ms(
-                &(struct bzd_tree){tree->home, tree->shape, bzd_node_refs(node)[i]}, after_ms);
-        earliest_ms = due_ms < earliest_ms ? due_ms : earliest_ms;
-    }
-    return earliest_ms;
-}
-
-int64_t bzd_tree_earliest_ms(const struct bzd_tree *tree) {
-    return bzd_tree_earliest_after_ms(tree, INT64_MIN);
-}
-
-__attribute__((cold)) uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms) {
-    const struct bzd_heap *heap = tree->home.heap;
-    uint64_t count = 0;
-    if (bzd_tree_due_ms(heap, tree->root) > now_ms)
-        return 0;
-    const struct bzd_node *node = bzd_node_at(heap, tree->root);
-    if (node == NULL) {
-        struct bzd_place place;
-        bzd_place_at_rank(&place, tree, 0);
-        do
-            count += bzd_is_past(tree->shape->deadline(bzd_place_item(&place)), now_ms);
-        while (bzd_place_step(&place, false));
-        return count;
-    }
-    for (unsigned i = 0; i < node->head.count; i++)
-        if (bzd_node_children(node)[i].due_ms <= now_ms)
-            count += bzd_tree_count_expired(
-                &(struct bzd_tree){tree->home, tree->shape, bzd_node_refs(node)[i]}, now_ms);
-    return count;
 }
 
 /* -- Descending -------------------------------------------------------------------------------------- */
@@ -278,6 +212,15 @@ static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *
 static inline size_t bytes_of_bodies(const uint8_t *sizes, unsigned count, bool has_blobs) {
     const uint64_t even = UINT64_C(0x00FF00FF00FF00FF);
     uint64_t sums = 0;
+#if defined(__SSE2__)
+    if (count >= 16 && !has_blobs) {
+        __m128i halves = _mm_setzero_si128();
+        for (const uint8_t *end = sizes + count; sizes < end; sizes += 16)
+            halves = _mm_add_epi64(halves,
+                                   _mm_sad_epu8(_mm_loadu_si128((const void *)sizes), _mm_setzero_si128()));
+        return (size_t)_mm_cvtsi128_si32(halves) + (size_t)_mm_extract_epi16(halves, 4);
+    }
+#endif
     uint64_t word = count >= 8   ? bzd_load_u64(sizes)
                     : count == 4 ? bzd_load_u32(sizes)
                     : count == 2 ? bzd_load_u16(sizes)
@@ -459,7 +402,7 @@ uint64_t bzd_place_next_hash(const struct bzd_place *place) {
 }
 
 uint64_t bzd_place_rank(const struct bzd_place *place) {
-    uint64_t rank = place->index + place->intset_rank;
+    uint32_t rank = place->index + place->intset_rank; /* A tree has fewer than 2^32 items. */
     for (unsigned level = 0; level < place->depth; level++)
         for (unsigned slot = 0; slot < place->slots[level]; slot++)
             rank += bzd_node_counts(place->nodes[level])[slot];
@@ -483,10 +426,10 @@ static bool enter_neighbour(struct bzd_place *place, bool backwards) {
     if (depth == 0)
         return false;
     place->depth = depth - 1;
-    unsigned slot = place->slots[depth - 1];
-    struct bzd_node *node = enter_child(place, place->nodes[depth - 1], backwards ? slot - 1 : slot + 1);
-    while (node != NULL)
-        node = enter_child(place, node, backwards ? node->head.count - 1u : 0);
+    struct bzd_node *node = place->nodes[depth - 1];
+    unsigned slot = backwards ? place->slots[depth - 1] - 1u : place->slots[depth - 1] + 1u;
+    while ((node = enter_child(place, node, slot)) != NULL)
+        slot = backwards ? node->head.count - 1u : 0;
     return true;
 }
 

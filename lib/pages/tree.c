@@ -104,19 +104,27 @@ static inline uint64_t bytes_at(const struct bzd_place *place, unsigned count) {
                : page->block_size;
 }
 
-/**
- * Returns how many spare bytes the page of a place may have. Queues, streams and time series change at their
- * ends, where a page of the exact size would move with almost every item. The two end pages may therefore
- * each waste up to 1/32 of the tree's memory, but less than 1 KiB. A split leaves pages of the exact size.
- */
-static size_t spare_max_at(const struct bzd_tree *tree, const struct bzd_place *place) {
-    enum { SHARE = 32, SPARE_MAX = 1023 };
-    if (place->depth == 0 || tree->shape->is_hashed)
-        return 0;
+/** Returns true if a place is in the first or the last page of a tree that has nodes. */
+static bool is_in_end_page(const struct bzd_place *place) {
     for (unsigned level = 0; level < place->depth; level++)
         if (place->slots[level] != (place->slots[0] == 0 ? 0 : place->nodes[level]->head.count - 1))
-            return 0;
-    const uint64_t share = place->nodes[0]->bytes / SHARE;
+            return false;
+    return true;
+}
+
+/**
+ * Returns how many spare bytes the page of a place may have, because a page of the exact size would move with
+ * almost every new item. Queues, streams and time series change at their ends, so the two end pages may each
+ * waste up to 1/32 of the tree's memory, but less than 1 KiB. Other pages may waste 1/8 of their own size. A
+ * split or a bulk load leaves pages of the exact size.
+ */
+static size_t spare_max_at(const struct bzd_tree *tree, const struct bzd_place *place) {
+    enum { TREE_SHARE = 32, PAGE_SHARE = 8, SPARE_MAX = 1023 };
+    if (place->depth == 0)
+        return 0;
+    const uint64_t share = !tree->shape->is_hashed && is_in_end_page(place)
+                               ? place->nodes[0]->bytes / TREE_SHARE
+                               : place->page->block_size / PAGE_SHARE;
     const uint64_t power_of_two = UINT64_C(1) << (63 - __builtin_clzll(share | 1));
     return (power_of_two - 1) & SPARE_MAX;
 }
@@ -294,7 +302,10 @@ static uint64_t remove_some(struct bzd_tree *tree, const struct bzd_place *place
     unsigned removed = count < left ? (unsigned)count : left;
     struct bzd_page_change change = change_at(tree, place);
     const uint64_t old_bytes = bytes_at(place, removed);
-    bzd_page_remove(&change, removed);
+    if (count == 1 && place->depth > 0 && tree->shape->is_hashed && !bzd_page_is_compact(place->page))
+        bzd_page_remove_unordered(&change);
+    else
+        bzd_page_remove(&change, removed);
     if (loses_deadline)
         note_lost_deadline(tree, place);
     if (place->depth > 0) {

@@ -28,10 +28,16 @@ static void set_count(struct bzd_node *node, size_t count) {
     memset(node->keys + count, UINT8_MAX, (node->capacity - count) * sizeof *node->keys);
 }
 
+/** Sets ::BZD_MAY_SHARE_BELOW in a node that was just allocated. */
+static void mark_new_node(struct bzd_head *head) {
+    atomic_store_explicit(&head->owners, 1 | BZD_MAY_SHARE_BELOW, memory_order_relaxed);
+}
+
 struct bzd_node *bzd_node_create(const struct bzd_tree *tree, unsigned capacity, bzd_ref *ref_out) {
     struct bzd_node *node =
         bzd_heap_alloc(tree->home.heap, tree->home.arena, bzd_node_size(capacity), ref_out);
     if (node != NULL) {
+        mark_new_node(&node->head);
         node->head.flags = BZD_IS_NODE;
         node->capacity = (uint16_t)capacity;
         set_count(node, 0);
@@ -130,6 +136,13 @@ static void retain_all(const struct bzd_heap *heap, const bzd_ref *refs, unsigne
         bzd_heap_retain(heap, refs[i]);
 }
 
+/** Gives the children of a node another owner. The node may be shared. */
+static void retain_children(const struct bzd_heap *heap, bzd_ref ref) {
+    struct bzd_node *node = bzd_heap_at(heap, ref);
+    atomic_fetch_or_explicit(&node->head.owners, BZD_MAY_SHARE_BELOW, memory_order_relaxed);
+    retain_all(heap, bzd_node_refs(node), node->head.count);
+}
+
 static void retain_blobs(const struct bzd_heap *heap, const struct bzd_page *page) {
     const uint8_t *sizes = bzd_page_sizes(page);
     const uint8_t *body = bzd_page_bodies(page);
@@ -149,14 +162,16 @@ bool bzd_tree_unshare(const struct bzd_tree *tree, bzd_ref *link) {
     const struct bzd_node *node = bzd_node_at(heap, shared);
     const struct bzd_page *page = block;
     size_t size = node != NULL ? bzd_node_size(node->capacity) : page->block_size;
-    uint8_t *copy = bzd_heap_alloc(heap, tree->home.arena, size, link);
+    void *copy = bzd_heap_alloc(heap, tree->home.arena, size, link);
     if (copy == NULL)
         return false;
-    memcpy(copy + OWNERS_SIZE, (const uint8_t *)block + OWNERS_SIZE, size - OWNERS_SIZE);
-    if (node != NULL)
-        retain_all(heap, bzd_node_refs(node), node->head.count);
-    else if ((page->head.flags & BZD_HAS_BLOBS) != 0)
+    memcpy((uint8_t *)copy + OWNERS_SIZE, (const uint8_t *)block + OWNERS_SIZE, size - OWNERS_SIZE);
+    if (node != NULL) {
+        mark_new_node(copy);
+        retain_children(heap, shared);
+    } else if ((page->head.flags & BZD_HAS_BLOBS) != 0) {
         retain_blobs(heap, page);
+    }
     bzd_heap_release(heap, shared);
     return true;
 }
@@ -300,7 +315,7 @@ void bzd_tree_trim_root(struct bzd_tree *tree) {
     while ((root = bzd_node_at(heap, tree->root)) != NULL && root->head.count == 1) {
         bzd_ref old_root = tree->root;
         tree->root = bzd_node_refs(root)[0];
-        bzd_heap_retain(heap, tree->root);
+        retain_children(heap, old_root);
         bzd_heap_release(heap, old_root);
     }
     /* A root shrinks only when it is three quarters empty, so that a queue does not resize it again and
@@ -368,17 +383,20 @@ static bzd_ref join_pages(const struct bzd_tree *tree, const struct bzd_page *fi
 }
 
 /** Joins two nodes into a new one. `key` is the key at which the second node begins. */
-static bzd_ref join_nodes(const struct bzd_tree *tree, const struct bzd_node *first,
-                          const struct bzd_node *second, uint64_t key) {
+static bzd_ref join_nodes(const struct bzd_tree *tree, const bzd_ref refs[2], uint64_t key) {
+    const struct bzd_heap *heap = tree->home.heap;
     bzd_ref ref;
     struct bzd_node *node = bzd_node_create(tree, BZD_NODE_CHILDREN, &ref);
     if (node == NULL)
         return 0;
-    move_tail(node, 0, first, 0);
-    move_tail(node, first->head.count, second, 0);
-    node->keys[first->head.count] = key;
+    for (unsigned i = 0; i < 2; i++) {
+        const unsigned slot = node->head.count;
+        move_tail(node, slot, bzd_heap_at(heap, refs[i]), 0);
+        retain_children(heap, refs[i]);
+        if (slot > 0)
+            node->keys[slot] = key;
+    }
     bzd_node_add_up(node);
-    retain_all(tree->home.heap, bzd_node_refs(node), node->head.count);
     return ref;
 }
 
@@ -393,7 +411,7 @@ static bool join(const struct bzd_tree *tree, struct bzd_node *parent, unsigned 
     const void *first = bzd_heap_at(heap, refs[0]), *second = bzd_heap_at(heap, refs[1]);
     if (fill_of(first) + fill_of(second) > JOINED_FILL_MAX)
         return false;
-    bzd_ref ref = bzd_node_at(heap, refs[0]) != NULL ? join_nodes(tree, first, second, parent->keys[slot + 1])
+    bzd_ref ref = bzd_node_at(heap, refs[0]) != NULL ? join_nodes(tree, refs, parent->keys[slot + 1])
                                                      : join_pages(tree, first, second);
     if (ref == 0)
         return false;
@@ -409,6 +427,7 @@ static bool join(const struct bzd_tree *tree, struct bzd_node *parent, unsigned 
 
 void bzd_tree_merge(struct bzd_tree *tree, const struct bzd_place *place, unsigned level) {
     enum { FILL_MIN = 30 };
+    const unsigned page_level = place->depth;
     for (; level > 0 && fill_of(bzd_heap_at(place->heap, *bzd_tree_link(tree, place, level))) < FILL_MIN;
          level--) {
         struct bzd_node *parent = place->nodes[level - 1];
@@ -417,5 +436,6 @@ void bzd_tree_merge(struct bzd_tree *tree, const struct bzd_place *place, unsign
             (slot + 1 < parent->head.count && join(tree, parent, slot)))
             bzd_tree_note_change(tree, place, level - 1);
     }
-    bzd_tree_trim_root(tree);
+    if (level < page_level) /* Otherwise no node has lost a child. */
+        bzd_tree_trim_root(tree);
 }

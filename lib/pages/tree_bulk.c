@@ -14,16 +14,22 @@ bool bzd_tree_owns_range(const struct bzd_tree *tree, uint64_t rank, uint64_t co
     return false;
 }
 
-bool bzd_tree_owns_all(const struct bzd_heap *heap, bzd_ref root) {
-    if (root == 0)
-        return true;
-    if (bzd_head_is_shared(bzd_heap_head(heap, root)))
-        return false;
-    const struct bzd_node *node = bzd_node_at(heap, root);
-    for (unsigned i = 0; node != NULL && i < node->head.count; i++)
-        if (!bzd_tree_owns_all(heap, bzd_node_refs(node)[i]))
+static bool owns_block(const struct bzd_heap *heap, bzd_ref ref, size_t *nodes_left) {
+    const uint32_t owners = atomic_load_explicit(&bzd_heap_head(heap, ref)->owners, memory_order_acquire);
+    if (owners != (1 | BZD_MAY_SHARE_BELOW) || *nodes_left == 0)
+        return owners == 1;
+    struct bzd_node *node = bzd_heap_at(heap, ref);
+    --*nodes_left;
+    for (unsigned i = 0; i < node->head.count; i++)
+        if (!owns_block(heap, bzd_node_refs(node)[i], nodes_left))
             return false;
+    atomic_fetch_and_explicit(&node->head.owners, ~BZD_MAY_SHARE_BELOW, memory_order_relaxed);
     return true;
+}
+
+bool bzd_tree_owns_all(const struct bzd_tree *tree, size_t effort) {
+    size_t nodes_left = BZD_TREE_DEPTH_MAX + effort;
+    return tree->root == 0 || owns_block(tree->home.heap, tree->root, &nodes_left);
 }
 
 /**

@@ -13,8 +13,12 @@
  * fail then. It visits each page of the range.
  */
 bool bzd_tree_owns_range(const struct bzd_tree *tree, uint64_t rank, uint64_t count);
-/** Returns true if no node or page of a tree is shared. It reads only the heads of the pages. */
-bool bzd_tree_owns_all(const struct bzd_heap *heap, bzd_ref root);
+/**
+ * Returns true if no node or page of a tree is shared. It visits only the nodes that were created or copied
+ * since an earlier call checked them. After about `effort` such nodes it returns false, and the next call
+ * continues. Only the thread that may change the tree may call it.
+ */
+bool bzd_tree_owns_all(const struct bzd_tree *tree, size_t effort);
 
 /**
  * Removes the items for which `is_removed` returns true, in one pass over a tree without deadlines. After

@@ -6,6 +6,8 @@ struct claim {
     uint64_t key_min, key_max;
     int64_t due_ms;
     bool is_compact;
+    bool is_below_shared; /**< A node above has other owners. */
+    bool is_unshared;     /**< A node above says that no block below it has other owners. */
 };
 
 static const uint8_t *bodies_end(const struct bzd_page *page) {
@@ -48,6 +50,9 @@ static bool intset_is_valid(const struct bzd_page *page) {
 
 static struct claim claim_on_child(const struct bzd_tree *tree, const struct bzd_node *node, unsigned slot,
                                    struct claim claim) {
+    const uint32_t owners = atomic_load_explicit(&node->head.owners, memory_order_acquire);
+    claim.is_below_shared |= (owners & ~BZD_MAY_SHARE_BELOW) > 1;
+    claim.is_unshared |= owners == 1 && !claim.is_below_shared;
     if (slot > 0)
         claim.key_min = node->keys[slot];
     if (slot + 1 < node->head.count && !claim.is_compact)
@@ -61,6 +66,8 @@ static struct claim claim_on_child(const struct bzd_tree *tree, const struct bzd
 static bool is_valid(const struct bzd_tree *tree, bzd_ref ref, struct claim claim) {
     const struct bzd_heap *heap = tree->home.heap;
     const struct bzd_node *node = bzd_node_at(heap, ref);
+    if (claim.is_unshared && bzd_head_is_shared(bzd_heap_head(heap, ref)))
+        return false;
     if (node == NULL)
         return page_is_valid(tree, bzd_heap_at(heap, ref), claim);
     bool is_ordered = !tree->shape->is_hashed && tree->shape->key != NULL;
@@ -88,5 +95,6 @@ bool bzd_tree_is_valid(const struct bzd_tree *tree) {
     if (bzd_tree_is_intset(tree))
         return intset_is_valid(bzd_heap_at(tree->home.heap, tree->root));
     return tree->root == 0 ||
-           is_valid(tree, tree->root, (struct claim){0, UINT64_MAX, 0, bzd_tree_is_compact(tree)});
+           is_valid(tree, tree->root,
+                    (struct claim){.key_max = UINT64_MAX, .is_compact = bzd_tree_is_compact(tree)});
 }

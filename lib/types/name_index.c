@@ -240,35 +240,22 @@ void bzd_name_index_blob_moved(const struct bzd_tree *trees, uintptr_t old_addre
                    sizeof name.data);
 }
 
-/*
- * To remove at least 1/SCANNED_SHARE of the members, scanning the index is faster than looking up each
- * member, but needs memory. From 1/COPIED_SHARE on, copying pages is faster than checking that none is
- * shared.
+/**
+ * Returns true if scanning the index is faster than looking up each of `count` members that are to be
+ * removed. The scan needs memory.
  */
-enum { SCANNED_SHARE = 10, COPIED_SHARE = 4 * SCANNED_SHARE };
-
-/** Returns true if `count` is more than a few, and at least one in `share` of the members. */
-static bool is_large_share(const struct bzd_tree *trees, uint64_t count, unsigned share) {
-    enum { FEW = 64 };
-    return count > FEW && count * share >= bzd_tree_count(trees->home.heap, trees[MEMBERS].root);
+static bool is_large_share(const struct bzd_tree *trees, uint64_t count) {
+    enum { FEW = 64, SHARE = 10 };
+    return count > FEW && count * SHARE >= bzd_tree_count(trees->home.heap, trees[MEMBERS].root);
 }
 
-bool bzd_name_index_owns_range(const struct bzd_tree *trees, uint64_t rank, uint64_t count) {
-    struct bzd_place place;
-    struct bzd_found found;
-    if (is_large_share(trees, count, COPIED_SHARE))
-        return false;
-    for (bzd_place_at_rank(&place, &trees[MEMBERS], rank); count > 0; count--) {
-        if (bzd_place_is_shared(enter_page(trees, member_of(bzd_place_item(&place)).name, &found)))
-            return false;
-        (void)bzd_place_step(&place, false);
-    }
-    return true;
+bool bzd_name_index_can_cut_in_place(const struct bzd_tree *trees, uint64_t count) {
+    return !is_large_share(trees, count) && bzd_tree_owns_all(&trees[NAME_INDEX], count);
 }
 
 blitzdb_status bzd_name_index_cut(struct bzd_tree *trees, struct bzd_place *place, uint64_t rank,
                                   uint64_t count) {
-    if (is_large_share(trees, count, SCANNED_SHARE)) {
+    if (is_large_share(trees, count)) {
         struct member_range range = {.previous = previous_member(place)};
         bzd_place_at_rank(place, &trees[MEMBERS], rank + count - 1);
         range.last = member_of(bzd_place_item(place));

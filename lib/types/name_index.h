@@ -75,12 +75,8 @@ void bzd_name_index_blob_moved(const struct bzd_tree *trees, uintptr_t old_addre
  * gone. */
 blitzdb_status bzd_name_index_cut(struct bzd_tree *trees, struct bzd_place *place, uint64_t rank,
                                   uint64_t count);
-/**
- * Returns true if bzd_name_index_cut() needs no memory for these ranks, because the pages that it would
- * change are not shared. For a large share of the members it returns false, because copying the pages is then
- * faster than checking them.
- */
-bool bzd_name_index_owns_range(const struct bzd_tree *trees, uint64_t rank, uint64_t count);
+/** Returns true if bzd_name_index_cut() certainly needs no memory to remove this many members. */
+bool bzd_name_index_can_cut_in_place(const struct bzd_tree *trees, uint64_t count);
 
 /**
  * Builds the index. If memory runs out, the set stays without an index, and searches are slower until the

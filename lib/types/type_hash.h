@@ -57,7 +57,7 @@ static inline struct bzd_slice bzd_type_hash_guess(const struct bzd_heap *heap, 
     if (root == NULL || (root->head.flags & BZD_IS_NODE) != 0)
         return bzd_slice_of(NULL, 0);
     const size_t count = root->head.count;
-    const uint8_t *sizes = root->bytes + count, *body = sizes + count;
+    const uint8_t *sizes = root->bytes + count, *body = bzd_page_bodies(root);
     for (size_t i = 0; i < count; body += bzd_body_size(sizes[i++]))
         if (root->bytes[i] == (uint8_t)hash)
             return bzd_cell_bytes(heap, body, sizes[i]);

@@ -106,7 +106,8 @@ static blitzdb_status add_to_pages(struct bzd_tree *tree, const blitzdb_element 
     bzd_item_of_name(bzd_element_name(member), scratch, &item);
     item.hash = found->hash;
     blitzdb_status status = bzd_tree_insert(tree, found->places, &item);
-    if (status != BLITZDB_OK || !bzd_tree_is_compact(tree))
+    const struct bzd_page *page = found->places->page; /* This is NULL if the set was empty. */
+    if (status != BLITZDB_OK || (page != NULL && !bzd_page_is_compact(page)) || !bzd_tree_is_compact(tree))
         return status;
     const uint64_t count = bzd_tree_count(tree->home.heap, tree->root);
     if (!bzd_outgrows_compact(tree, BLITZDB_TYPE_SET, 0, member))

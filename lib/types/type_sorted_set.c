@@ -110,12 +110,31 @@ static __attribute__((cold)) bool take_back(struct bzd_tree *trees, struct membe
     return is_indexed;
 }
 
-/** Removes the item with the old score of a member. It is usually still at its bookmark, which saves a
+static bool is_at_member(const struct bzd_place *place, struct member member) {
+    return member_of(bzd_place_item(place)).bits == member.bits && has_name(place, member.name);
+}
+
+/** Walks a few steps from a place towards a member. Returns true if it has reached the member. */
+static bool walk_to(struct bzd_place *place, struct member member) {
+    enum { STEPS_MAX = 6 };
+    for (unsigned steps = 0; steps < STEPS_MAX; steps++) {
+        const struct member here = member_of(bzd_place_item(place));
+        const int order = here.bits != member.bits
+                              ? (key_of_bits(here.bits) > key_of_bits(member.bits) ? 1 : -1)
+                              : bzd_slice_compare(here.name, member.name);
+        if (order == 0)
+            return true;
+        if (!bzd_place_step(place, order > 0))
+            break;
+    }
+    return false;
+}
+
+/** Removes the item with the old score of a member. It is usually at or near its bookmark, which saves a
  * search. */
 static void remove_old_item(struct bzd_tree *trees, struct member old, const struct bzd_bookmark *bookmark) {
     struct bzd_place place;
-    if (!bzd_place_at_bookmark(&place, &trees[MEMBERS], bookmark) ||
-        member_of(bzd_place_item(&place)).bits != old.bits || !has_name(&place, old.name))
+    if (!bzd_place_at_bookmark(&place, &trees[MEMBERS], bookmark) || !walk_to(&place, old))
         (void)seek_member(&place, trees, old);
     (void)bzd_tree_remove(&trees[MEMBERS], &place);
 }
@@ -205,12 +224,19 @@ static blitzdb_status put(struct bzd_tree *trees, struct member member, struct b
 blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb_element *element,
                                            struct bzd_found *found, struct bzd_score_change *change_out) {
     const struct member member = member_of_element(element);
-    change_out->old_name_kind = (uint8_t)bzd_name_index_format(found).kind;
-    change_out->name =
-        change_out->old_name_kind == BZD_NAME_ADDRESS ? bzd_element_name(&found->it.element) : member.name;
+    const struct bzd_index_item_format format = bzd_name_index_format(found);
+    change_out->old_name_kind = (uint8_t)format.kind;
+    change_out->old_size_min = (uint8_t)format.size_min;
+    change_out->name = format.kind == BZD_NAME_ADDRESS ? bzd_element_name(&found->it.element) : member.name;
     change_out->old_bits = bits_of(found->it.element.score);
     change_out->new_bits = member.bits;
     return put(trees, member, found, &change_out->old_item);
+}
+
+bool bzd_sorted_set_has_item(const struct bzd_tree *trees, const blitzdb_element *element) {
+    struct bzd_place place;
+    const struct member member = member_of_element(element);
+    return seek_member(&place, trees, member) && is_at_member(&place, member);
 }
 
 void bzd_sorted_set_end_change(struct bzd_tree *trees, const struct bzd_score_change *change,
@@ -221,8 +247,8 @@ void bzd_sorted_set_end_change(struct bzd_tree *trees, const struct bzd_score_ch
         remove_old_item(trees, old, &change->old_item);
     /* This cannot fail, because the index item does not grow and is no longer shared. */
     else if (take_back(trees, member, &found))
-        (void)bzd_name_index_put(trees, old, (struct bzd_index_item_format){.kind = change->old_name_kind},
-                                 &found);
+        (void)bzd_name_index_put(
+            trees, old, (struct bzd_index_item_format){change->old_name_kind, change->old_size_min}, &found);
 }
 
 static blitzdb_status take_out(struct bzd_tree *trees, struct bzd_found *found) {
@@ -248,8 +274,8 @@ static blitzdb_status cut(struct bzd_tree *trees, uint64_t rank, uint64_t count)
     return status == BLITZDB_OK ? bzd_tree_cut(&trees[MEMBERS], rank, count) : status;
 }
 
-bool bzd_sorted_set_owns_names(const struct bzd_tree *trees, uint64_t rank, uint64_t count) {
-    return trees[NAME_INDEX].root == 0 || bzd_name_index_owns_range(trees, rank, count);
+bool bzd_sorted_set_owns_names(const struct bzd_tree *trees, uint64_t count) {
+    return trees[NAME_INDEX].root == 0 || bzd_name_index_can_cut_in_place(trees, count);
 }
 
 /** Returns true if most members seem to be in blobs, judging from the first member and the average size. */

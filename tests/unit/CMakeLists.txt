@@ -90,6 +90,7 @@ blitzdb_add_unit_test(lib/collections/put_in_place -Wl,--wrap=bzd_arena_alloc -W
 blitzdb_add_unit_test(lib/collections/name_index -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/delta -Wl,--wrap=bzd_assignment_can_fit)
 blitzdb_add_unit_test(lib/collections/end_pages -Wl,--wrap=bzd_arena_alloc)
+blitzdb_add_unit_test(lib/collections/shared_pages -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/interpolation -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/collection_order)
 blitzdb_add_unit_test(lib/collections/collection_moves -Wl,--wrap=bzd_arena_alloc)

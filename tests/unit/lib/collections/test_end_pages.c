@@ -1,4 +1,5 @@
-/* The pages at the two ends of a long collection have spare room, so that they seldom move. */
+/* The pages of a long collection have spare room, most of all at its ends, so that their items seldom move.
+ */
 #include "tree_fixture.h"
 
 TestSuite(end_pages, .init = fixture_open, .fini = fixture_close, .timeout = 300);
@@ -55,9 +56,45 @@ Test(end_pages, the_spare_room_is_small_and_only_at_the_ends) {
             bzd_place_at_rank(&place, list.trees, rank);
             const bool is_end = place.depth > 0 && (rank == 0 || rank + place.page->head.count > i);
             const size_t spare = !is_end ? 0 : share < 1024 ? share : 1024;
-            const size_t size = offsetof(struct bzd_page, bytes) + place.page->head.size;
+            const size_t size = offsetof(struct bzd_page, bytes) + bzd_page_weight(place.page, 0);
             if (place.page->block_size > bzd_arena_block_size(size + spare))
                 cr_assert_fail("a page of %zu bytes takes %u", size, place.page->block_size);
         }
     }
+}
+
+static const void *address_at(const char *key, uint64_t rank) {
+    const struct bzd_value value = value_of(key);
+    struct bzd_place place;
+    bzd_place_at_rank(&place, value.trees, rank);
+    return place.body;
+}
+
+Test(end_pages, pushes_and_pops_seldom_move_the_neighbour) {
+    char item[8];
+    size_t size;
+    fill("list", LIST, 0, LENGTH, 0);
+    for (unsigned end = 0; end < 2; end++) {
+        unsigned moves = 0;
+        for (uint64_t i = 0, length = LENGTH; i < 2 * LENGTH; i++) {
+            const bool pushes = i < LENGTH, is_head = end == BLITZDB_LIST_HEAD;
+            const void *before = address_at("list", is_head ? !pushes : length - 1 - !pushes);
+
+            OK(pushes ? blitzdb_list_push(db, T("list"), end, T("element"))
+                      : blitzdb_list_pop(db, T("list"), end, item, sizeof item, &size));
+
+            length = pushes ? length + 1 : length - 1;
+            moves += address_at("list", is_head ? pushes : length - 1 - pushes) != before;
+        }
+        cr_assert_lt(moves, LENGTH / 2, "end %u", end);
+    }
+}
+
+Test(end_pages, a_growing_set_allocates_for_few_members) {
+    fill("set", SET, 0, LENGTH, 0);
+    blocks = 0;
+
+    fill("set", SET, LENGTH, 2 * LENGTH, 0);
+
+    cr_assert_lt(blocks, LENGTH / 4);
 }

@@ -1,0 +1,99 @@
+/* bzd_tree_owns_all() finds every shared block, although it skips the nodes that it has checked before. */
+#include "pages/tree_bulk.h"
+#include "rng.h"
+#include "tree_fixture.h"
+
+TestSuite(shared_pages, .init = fixture_open, .fini = fixture_close, .timeout = 300);
+
+enum { COPIES = 3, ITEM_SIZE = 250, LENGTH = 20000 };
+
+static struct rng rng = {1};
+
+static void insert(struct bzd_tree *tree, uint64_t rank) {
+    static const char bytes[ITEM_SIZE];
+    struct bzd_place place;
+    bzd_place_at_rank(&place, tree, rank);
+    OK(bzd_tree_insert(tree, &place, &(struct bzd_item){.parts = {{bytes, sizeof bytes}}}));
+}
+
+/** Returns a list with three levels of nodes. */
+static struct bzd_tree make_tree(void) {
+    struct bzd_tree tree = {{&db->core->store.heap, 0}, bzd_type_list.shapes, 0};
+    for (uint64_t i = 0; i < LENGTH; i++)
+        insert(&tree, i);
+    cr_assert_eq(bzd_node_at(tree.home.heap, tree.root)->head.size, 2);
+    return tree;
+}
+
+static void release(const struct bzd_tree *tree) {
+    bzd_heap_release(tree->home.heap, tree->root);
+    bzd_heap_collect_bytes(tree->home.heap, UINT64_MAX);
+}
+
+static void expect_exact_answer(const struct bzd_tree *tree) {
+    cr_assert(bzd_tree_is_valid(tree));
+    cr_assert_eq(bzd_tree_owns_all(tree, LENGTH),
+                 bzd_tree_shared_bytes(tree->home.heap, tree->root, true) == 0);
+}
+
+/** Inserts or removes items at a random rank. Long ranges make the tree split, merge and lose nodes. */
+static void change(struct bzd_tree *tree) {
+    const uint64_t count = bzd_tree_count(tree->home.heap, tree->root);
+    const uint64_t rank = rng_below(&rng, count + 1);
+    const uint64_t most = rng_below(&rng, 2) == 0 ? 1 : rng_below(&rng, 1000);
+    if (rng_below(&rng, 3) == 0)
+        for (uint64_t i = 0; i < most; i++)
+            insert(tree, rank);
+    else
+        OK(bzd_tree_cut(tree, rank, most < count - rank ? most : count - rank));
+}
+
+Test(shared_pages, are_found_while_copies_change) {
+    struct bzd_tree trees[COPIES] = {make_tree(), make_tree(), make_tree()};
+    for (unsigned round = 0; round < 600; round++) {
+        struct bzd_tree *tree = &trees[rng_below(&rng, COPIES)];
+        const struct bzd_tree other = trees[rng_below(&rng, COPIES)];
+        if (rng_below(&rng, 10) == 0) {
+            bzd_heap_retain(other.home.heap, other.root);
+            release(tree);
+            *tree = other;
+        }
+        change(tree);
+        for (unsigned i = 0; i < COPIES; i++)
+            expect_exact_answer(&trees[i]);
+    }
+    for (unsigned i = 0; i < COPIES; i++)
+        release(&trees[i]);
+}
+
+/* The copy keeps one page of the original, and none of its nodes. */
+Test(shared_pages, are_found_after_a_copy_has_shrunk_to_any_page) {
+    const struct bzd_tree tree = make_tree();
+    for (uint64_t rank = 0; rank < LENGTH - 40; rank += 997) {
+        struct bzd_tree copy = tree;
+        cr_assert(bzd_tree_owns_all(&tree, LENGTH));
+        bzd_heap_retain(copy.home.heap, copy.root);
+
+        OK(bzd_tree_cut(&copy, rank + 40, LENGTH - rank - 40));
+        OK(bzd_tree_cut(&copy, 0, rank));
+        bzd_heap_collect_bytes(copy.home.heap, UINT64_MAX);
+
+        cr_assert_not(bzd_tree_owns_all(&tree, LENGTH));
+        expect_exact_answer(&tree);
+        expect_exact_answer(&copy);
+        release(&copy);
+    }
+    release(&tree);
+}
+
+Test(shared_pages, a_large_tree_is_checked_over_several_calls) {
+    const struct bzd_tree tree = make_tree();
+    unsigned calls = 1;
+
+    while (!bzd_tree_owns_all(&tree, 0) && calls < LENGTH)
+        calls++;
+
+    cr_assert(calls > 2 && calls < 10, "%u calls", calls);
+    cr_assert(bzd_tree_owns_all(&tree, 0));
+    release(&tree);
+}
