@@ -3,173 +3,230 @@
 #include "types/type_hash.h"
 #include "types/type_sorted_set.h"
 
-/*
- * If two names have the same hash, the call starts again on a copy. With PUTS_MAX names, that happens in 0.2
- * % of the calls.
- */
 enum { PUTS_MAX = 4096, STACK_PUTS_MAX = 128, SLOTS_FOR_PUT = 4 };
 
-/** A blob that no page refers to. It holds the old or the new version of a field of a hash. */
-struct held_blob {
-    uint8_t stub[BZD_STUB_SIZE];
-    bool is_old; /**< The blob is the old version, which is put back only if the call is undone. */
+/** The work that a put leaves for the end of the call. */
+enum action {
+    NO_ACTION,
+    REMOVE_NAME, /**< Remove the element, which the put has added. */
+    APPLY_EDIT,  /**< Apply an edit that is kept in the editing's `taken`. */
+    PUT_BLOB,    /**< Put a blob, to which no page refers, into the field's page. */
+    END_CHANGE,  /**< Remove the old score of a member, or else the new score. */
 };
 
-union unfinished {
-    struct held_blob blob;
-    struct bzd_score_change score;
+/** A mask of the outcomes of the call for which an action is taken. */
+enum { IF_UNDONE = 1, IF_FINISHED = 2 };
+
+/** One put. It is *pending* if its action is needed to finish it. */
+struct put {
+    /** For a field that has or gets an expiry, this equals no name, so that no later put replaces this put.
+     */
+    struct bzd_slice name;
+    uint32_t hash;
+    uint8_t action; /**< an ::action */
+    uint8_t when;
+    union {
+        size_t edit_at;              /**< the offset of the edit in `taken` */
+        uint8_t stub[BZD_STUB_SIZE]; /**< the blob, which is retained until the end of the call */
+        struct bzd_score_change score;
+    };
 };
 
-/** The state of the edits that are made in place. The edits that undo them are in the editing's `taken`. */
+/** The state of the edits that are made in place. */
 struct bzd_puts {
-    size_t count, unfinished_count;
+    struct put *all;
+    size_t count;
+    /** A hash table with linear probing. It holds the index plus 1 of the last pending put of each hash. */
+    uint16_t *slots;
+    size_t slot_count;
     bool has_record; /**< Room for `record` has been reserved in the log. */
     struct bzd_record record;
-    /** The PUTs that shrink a page. They wait until nothing can fail, because undoing them might need memory.
-     */
-    struct bzd_buffer deferred;
-    uint8_t deferred_room[BZD_EDITING_ROOM];
-    uint32_t *hashes; /**< A hash table with linear probing holds the hashes of the edited names. */
-    size_t slot_count;
-    union unfinished *unfinished;
 };
 
-/** Applies an edit at once, and keeps the edit that undoes it. */
-static blitzdb_status apply_with_undo(struct bzd_editing *editing, const struct bzd_edit *edit,
-                                      struct bzd_found *found) {
-    struct bzd_edit reverse = {.kind = BZD_EDIT_REMOVE,
-                               .element = {.data = edit->element.data, .size = edit->element.size}};
-    if (found->is_there) {
-        reverse.kind = edit->kind;
-        reverse.element.expire_at_ms = found->it.element.expire_at_ms;
-        if (edit->kind == BZD_EDIT_PUT)
-            reverse.element = found->it.element;
-    }
-    const size_t taken_size = editing->taken.size;
-    blitzdb_status status = bzd_editing_keep_edit(editing, &reverse);
-    if (status == BLITZDB_OK)
-        status = editing->value.type->apply(editing->value.trees, edit, found);
-    if (status != BLITZDB_OK)
-        editing->taken.size = taken_size;
-    return status;
+/* -- Beginning a put --------------------------------------------------------------------------------- */
+
+static blitzdb_status keep_edit(struct bzd_editing *editing, const struct bzd_edit *edit, struct put *put) {
+    put->action = APPLY_EDIT;
+    put->edit_at = editing->taken.size;
+    return bzd_editing_keep_edit(editing, edit);
 }
 
-static void release_blob(const struct bzd_tree *tree, const struct held_blob *blob) {
-    bzd_heap_release_blobs(tree->home.heap, &(uint8_t){BZD_BLOB_MARK}, 1, blob->stub);
+/** Changes an existing field at once, and keeps the edit that undoes it. */
+static blitzdb_status change_field(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                   struct bzd_found *found, struct put *put) {
+    const struct bzd_edit reverse =
+        edit->kind == BZD_EDIT_EXPIRE ? bzd_edit_of_expiry(&found->it.element)
+                                      : (struct bzd_edit){.kind = BZD_EDIT_PUT, .element = found->it.element};
+    const blitzdb_status status = keep_edit(editing, &reverse, put);
+    return status == BLITZDB_OK ? bzd_type_hash.apply(editing->value.trees, edit, found) : status;
 }
 
-/** Begins to replace a field of a hash. The page changes at once, unless it would shrink. */
-static blitzdb_status begin_replacement(struct bzd_editing *editing, const struct bzd_edit *edit,
-                                        struct bzd_found *found) {
-    struct bzd_puts *puts = editing->puts;
+static void release_blob(const struct bzd_tree *tree, const struct put *put) {
+    bzd_heap_release_blobs(tree->home.heap, &(uint8_t){BZD_BLOB_MARK}, 1, put->stub);
+}
+
+/**
+ * Begins to replace a field of a hash. The page changes at once, unless it would shrink. Such a put waits
+ * until nothing can fail, because undoing it might need memory.
+ */
+static blitzdb_status replace_field(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                    struct bzd_found *found, struct put *put) {
     struct bzd_tree *tree = editing->value.trees;
     struct bzd_place *place = found->places;
-    struct held_blob *blob = &puts->unfinished[puts->unfinished_count].blob;
     uint8_t front[BZD_FRONT_SIZE];
     const struct bzd_item item = bzd_type_hash_item(&edit->element, front);
     const uint8_t old_size = bzd_page_sizes(place->page)[place->index], new_size = bzd_item_size_byte(&item);
+    const bool shrinks = bzd_body_size(new_size) < bzd_body_size(old_size);
     blitzdb_status status;
-    blob->is_old = bzd_body_size(new_size) >= bzd_body_size(old_size);
-    if (blob->is_old) {
-        if (old_size != BZD_BLOB_MARK)
-            return apply_with_undo(editing, edit, found);
-        memcpy(blob->stub, place->body, BZD_STUB_SIZE);
-        bzd_heap_retain(place->heap, bzd_stub_ref(blob->stub));
+    put->when = shrinks ? IF_FINISHED : IF_UNDONE;
+    if (!shrinks && old_size != BZD_BLOB_MARK)
+        return change_field(editing, edit, found, put);
+    if (shrinks && new_size != BZD_BLOB_MARK)
+        return (status = keep_edit(editing, edit, put)) == BLITZDB_OK ? bzd_tree_own(tree, place) : status;
+    put->action = PUT_BLOB;
+    if (!shrinks) {
+        bzd_heap_retain(place->heap, bzd_stub_ref(memcpy(put->stub, place->body, BZD_STUB_SIZE)));
         status = bzd_type_hash.apply(tree, edit, found);
-    } else if (new_size != BZD_BLOB_MARK) {
-        status = bzd_editing_append(&puts->deferred, puts->deferred_room, edit);
-        return status == BLITZDB_OK ? bzd_tree_own(tree, place) : status;
-    } else if (bzd_item_assemble(tree->home, &item, blob->stub, &(struct bzd_cell){0})) {
+    } else if (bzd_item_assemble(tree->home, &item, put->stub, &(struct bzd_cell){0})) {
         status = bzd_tree_own(tree, place);
     } else {
         return BLITZDB_NO_MEMORY;
     }
-    if (status == BLITZDB_OK)
-        puts->unfinished_count++;
-    else
-        release_blob(tree, blob);
+    if (status != BLITZDB_OK)
+        release_blob(tree, put);
     return status;
 }
 
-/**
- * Finishes the replacement of a field. If the held blob is the version that is to stay, it is put into the
- * field's page.
- */
-static void end_replacement(struct bzd_tree *tree, const struct held_blob *blob, bool is_undone) {
-    struct bzd_decoded field;
-    struct bzd_found found;
-    if (blob->is_old == is_undone) {
-        bzd_type_hash.decode(bzd_cell_bytes(tree->home.heap, blob->stub, BZD_BLOB_MARK), &field);
-        bzd_type_hash.find(tree, bzd_element_name(&field.element), &found);
-        const struct bzd_item item = {
-            .stub = blob->stub, .hash = found.hash, .deadline_ms = field.element.expire_at_ms};
-        (void)bzd_tree_replace(tree, found.places, &item);
+/** Makes an edit as far as it can be undone without memory, and notes in `put` what is left to do. */
+static blitzdb_status begin_put(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                struct bzd_found *found, struct put *put) {
+    struct bzd_value *value = &editing->value;
+    put->action = REMOVE_NAME;
+    put->when = IF_UNDONE;
+    if (!found->is_there)
+        return value->type->apply(value->trees, edit, found);
+    if (value->type == &bzd_type_sorted_set) {
+        put->action = END_CHANGE;
+        put->when = IF_UNDONE | IF_FINISHED;
+        return bzd_sorted_set_begin_change(value->trees, &edit->element, found, &put->score);
     }
-    release_blob(tree, blob);
+    if (edit->element.expire_at_ms != 0 || found->it.element.expire_at_ms != 0)
+        put->name = bzd_slice_of(NULL, SIZE_MAX);
+    return edit->kind == BZD_EDIT_EXPIRE ? change_field(editing, edit, found, put)
+                                         : replace_field(editing, edit, found, put);
 }
 
-/** Adds the hash of a name. Returns false if it is there already, because a name must not change twice. */
-static bool add_hash(struct bzd_puts *puts, uint32_t hash) {
-    hash += hash == 0; /* An empty slot is 0. */
+/** Returns the slot that has the pending put with a hash, or else the empty slot for it. */
+static uint16_t *slot_of(const struct bzd_puts *puts, uint32_t hash) {
     /* The factor spreads the hashes of names in scan order, which are close together. */
     size_t at = (uint64_t)(hash * UINT32_C(2654435761)) * puts->slot_count >> 32;
-    for (; puts->hashes[at] != 0; at = (at > 0 ? at : puts->slot_count) - 1)
-        if (puts->hashes[at] == hash)
-            return false;
-    puts->hashes[at] = hash;
-    puts->count++;
+    while (puts->slots[at] != 0 && puts->all[puts->slots[at] - 1].hash != hash)
+        at = (at > 0 ? at : puts->slot_count) - 1;
+    return &puts->slots[at];
+}
+
+/**
+ * Prepares for a put whose name has the same hash as a pending put. Returns false if the names differ, or if
+ * the element cannot change again before the earlier put has ended.
+ */
+static bool prepare_repeat(const struct bzd_value *value, const blitzdb_element *element,
+                           struct put *earlier) {
+    if (!bzd_slice_equal(earlier->name, bzd_element_name(element)))
+        return false;
+    if (earlier->action == END_CHANGE)
+        return !bzd_sorted_set_has_item(value->trees, element);
+    earlier->when &= IF_UNDONE; /* The new value replaces the pending value. */
     return true;
 }
 
 blitzdb_status bzd_put_reversibly(struct bzd_editing *editing, const struct bzd_edit *edit,
                                   struct bzd_found *found, bool is_last) {
     struct bzd_puts *puts = editing->puts;
-    if (!add_hash(puts, found->hash))
+    struct put *put = &puts->all[puts->count];
+    uint16_t *slot = slot_of(puts, found->hash);
+    if (*slot != 0 && !prepare_repeat(&editing->value, &edit->element, &puts->all[*slot - 1]))
         return BLITZDB_BUSY;
     blitzdb_status status = bzd_editing_prepare(editing, edit, found);
     if (status != BLITZDB_OK)
         return status;
-    if (is_last) { /* Nothing can fail after this edit, so it is never undone. */
-        status = bzd_editing_begin_in_place(editing, &puts->record);
+    put->name = bzd_element_name(&edit->element);
+    put->hash = found->hash;
+    put->action = NO_ACTION;
+    put->when = 0;
+    if (!is_last) {
+        status = begin_put(editing, edit, found, put);
+    } else { /* Nothing can fail after this edit, so it is never undone. */
         puts->has_record = true;
-        return status == BLITZDB_OK ? editing->value.type->apply(editing->value.trees, edit, found) : status;
+        if ((status = bzd_editing_begin_in_place(editing, &puts->record)) == BLITZDB_OK)
+            status = editing->value.type->apply(editing->value.trees, edit, found);
     }
-    if (!found->is_there || edit->kind == BZD_EDIT_EXPIRE)
-        return apply_with_undo(editing, edit, found);
-    if (editing->value.type == &bzd_type_hash)
-        return begin_replacement(editing, edit, found);
-    status = bzd_sorted_set_begin_change(editing->value.trees, &edit->element, found,
-                                         &puts->unfinished[puts->unfinished_count].score);
-    puts->unfinished_count += status == BLITZDB_OK;
+    if (status != BLITZDB_OK)
+        put->action = NO_ACTION;
+    puts->count++; /* A failed put counts too, because it may have replaced the roots. */
+    if ((put->when & IF_FINISHED) != 0)
+        *slot = (uint16_t)puts->count;
     return status;
 }
 
-/**
- * Returns the score change to finish in step `n`. Removing a member invalidates the saved positions
- * (bookmarks) of the members after it. If the members appear to be in ascending order, they are therefore
- * processed from last to first.
- */
-static const struct bzd_score_change *nth_to_end(const union unfinished all[], size_t count, size_t n) {
-    const bool ascends =
-        bzd_double_of_bits(all[0].score.old_bits) <= bzd_double_of_bits(all[count - 1].score.old_bits);
-    return &all[ascends ? count - 1 - n : n].score;
+/* -- Ending the puts --------------------------------------------------------------------------------- */
+
+static void put_blob(struct bzd_tree *tree, const struct put *put) {
+    struct bzd_decoded field;
+    struct bzd_found found;
+    bzd_type_hash.decode(bzd_cell_bytes(tree->home.heap, put->stub, BZD_BLOB_MARK), &field);
+    bzd_type_hash.find(tree, bzd_element_name(&field.element), &found);
+    const struct bzd_item item = {
+        .stub = put->stub, .hash = found.hash, .deadline_ms = field.element.expire_at_ms};
+    (void)bzd_tree_replace(tree, found.places, &item);
 }
 
-/** Finishes all edits, or undoes them. Neither needs memory. */
-static void end_puts(struct bzd_editing *editing, struct bzd_puts *puts, bool is_undone) {
-    struct bzd_value *value = &editing->value;
-    const struct bzd_buffer *edits = is_undone ? &editing->taken : &puts->deferred;
-    (void)bzd_value_apply(value, bzd_slice_of(edits->data, edits->size));
-    const union unfinished *all = puts->unfinished;
-    const size_t count = puts->unfinished_count;
-    for (size_t i = 0; i < count; i++)
-        if (value->type == &bzd_type_hash)
-            end_replacement(value->trees, &all[i].blob, is_undone);
-        else
-            bzd_sorted_set_end_change(value->trees, nth_to_end(all, count, i), is_undone);
-    editing->taken.size = 0;
-    bzd_buffer_free_beyond(&puts->deferred, puts->deferred_room);
+/** Applies the removal or the kept edit of a put. */
+static void apply_action(struct bzd_editing *editing, const struct put *put) {
+    struct bzd_edit edit = bzd_edit_of_removal(put->name.data, put->name.size);
+    struct bzd_found found;
+    if (put->action == APPLY_EDIT) {
+        struct bzd_cursor cursor = bzd_cursor_over(
+            bzd_slice_of(editing->taken.data + put->edit_at, editing->taken.size - put->edit_at));
+        (void)bzd_edit_decode(&cursor, &edit);
+    }
+    if (bzd_value_can_apply(&editing->value, &edit, &found))
+        (void)editing->value.type->apply(editing->value.trees, &edit, &found);
 }
+
+static void end_put(struct bzd_editing *editing, const struct put *put, bool is_undone) {
+    struct bzd_tree *trees = editing->value.trees;
+    const bool is_needed = (put->when & (is_undone ? IF_UNDONE : IF_FINISHED)) != 0;
+    if (put->action == END_CHANGE) {
+        bzd_sorted_set_end_change(trees, &put->score, is_undone);
+    } else if (put->action == PUT_BLOB) {
+        if (is_needed)
+            put_blob(trees, put);
+        release_blob(trees, put);
+    } else if (is_needed && put->action != NO_ACTION) {
+        apply_action(editing, put);
+    }
+}
+
+/** Returns true if the puts seem to change the members of a sorted set in descending order. */
+static bool scores_descend(const struct bzd_puts *puts) {
+    const struct put *first = puts->all, *middle = first + puts->count / 2;
+    return first->action == END_CHANGE && middle->action == END_CHANGE &&
+           bzd_double_of_bits(first->score.old_bits) > bzd_double_of_bits(middle->score.old_bits);
+}
+
+/**
+ * Finishes all puts, or undoes them from last to first. Neither needs memory. Removing a member invalidates
+ * the saved positions (bookmarks) of the members after it, so higher scores are finished first if that is
+ * easy.
+ */
+static void end_puts(struct bzd_editing *editing, const struct bzd_puts *puts, bool is_undone) {
+    const bool is_forwards = !is_undone && scores_descend(puts);
+    for (size_t i = 0; i < puts->count; i++)
+        end_put(editing, &puts->all[is_forwards ? i : puts->count - 1 - i], is_undone);
+    editing->taken.size = 0;
+}
+
+/* -- A request --------------------------------------------------------------------------------------- */
 
 /** Returns true if a collection finds its names by their hashes. */
 static bool is_plainly_hashed(const struct bzd_value *value) {
@@ -179,56 +236,41 @@ static bool is_plainly_hashed(const struct bzd_value *value) {
                      !bzd_tree_is_intset(value->trees);
 }
 
+/** Returns true if the first members of a request have ascending scores, as the jobs for a queue do. */
+static bool begins_in_order(const struct bzd_request *request) {
+    enum { COMPARISONS = 4 };
+    unsigned i = 0;
+    while (i < COMPARISONS && request->elements[i].score <= request->elements[i + 1].score)
+        i++;
+    return i == COMPARISONS;
+}
+
 static bool suits_request(struct bzd_editing *editing, const struct bzd_request *request) {
-    /*
-     * If each page gets several puts, copying or loading the pages costs less. So the collection must have
-     * enough elements and enough bytes for each put. BYTES_FOR_PUT is about a quarter of a typical page.
-     */
-    enum { ELEMENTS_FOR_PUT = 8, BYTES_FOR_PUT = 320, FEW_PUTS = 4, FEW_MEMBERS = 16 };
+    /* With fewer elements than ELEMENTS_FOR_PUT for each put, copying or loading the pages costs less. */
+    enum { ELEMENTS_FOR_PUT = 8, FEW_PUTS = 4, FEW_MEMBERS = 16 };
     const size_t count = request->count;
     struct bzd_found found;
     if (count < 2 || count > PUTS_MAX || !bzd_editing_allows_in_place(editing) ||
         count > FEW_PUTS + bzd_value_count(&editing->value) / ELEMENTS_FOR_PUT ||
-        count > FEW_PUTS + bzd_value_bytes(&editing->value) / BYTES_FOR_PUT ||
         !is_plainly_hashed(&editing->value))
         return false;
-    /*
-     * If the first of many sorted set members is new, the others probably are too, and they may be adjacent
-     * in score order. A bulk load is then faster.
-     */
-    return count <= FEW_MEMBERS || editing->value.type != &bzd_type_sorted_set ||
+    /* New sorted set members that come in order are probably adjacent, and a bulk load is then faster. */
+    return count <= FEW_MEMBERS || editing->value.type != &bzd_type_sorted_set || !begins_in_order(request) ||
            bzd_editing_find(editing, bzd_element_name(request->elements), &found) != NULL;
 }
 
-/** Returns true if two names of a request have the same hash. Otherwise it leaves the hash table empty. */
-static bool has_repeats(const struct bzd_heap *heap, const struct bzd_request *request,
-                        struct bzd_puts *puts) {
-    for (size_t i = 0; i < request->count; i++)
-        if (!add_hash(puts, bzd_heap_hash(heap, bzd_element_name(&request->elements[i]))))
-            return true;
-    puts->count = 0;
-    memset(puts->hashes, 0, puts->slot_count * sizeof *puts->hashes);
-    return false;
-}
-
 /**
- * Runs the edits in place, and finishes or undoes them. `room` must have space for one ::unfinished and
- * SLOTS_FOR_PUT hashes for each element of the request.
+ * Runs the edits in place, and finishes or undoes them. `room` must have space for one ::put and
+ * SLOTS_FOR_PUT slots for each element of the request.
  */
 static blitzdb_status run_puts(struct bzd_editing *editing, const struct bzd_request *request,
                                blitzdb_status (*run)(struct bzd_editing *, const struct bzd_request *),
                                void *room) {
     struct bzd_puts puts; /* Zeroing the whole structure would be slow. */
-    puts.count = puts.unfinished_count = 0;
-    puts.unfinished = room;
+    puts.all = room;
+    puts.count = 0;
     puts.slot_count = SLOTS_FOR_PUT * request->count;
-    puts.hashes = memset(puts.unfinished + request->count, 0, puts.slot_count * sizeof *puts.hashes);
-    /* Undoing many score changes takes far longer than looking for a repeated member in advance. */
-    enum { UNCHECKED_MEMBERS_MAX = 16 };
-    if (request->count > UNCHECKED_MEMBERS_MAX && editing->value.type == &bzd_type_sorted_set &&
-        has_repeats(editing->value.trees->home.heap, request, &puts))
-        return BLITZDB_BUSY;
-    puts.deferred = (struct bzd_buffer){.env = editing->edits.env};
+    puts.slots = memset(puts.all + request->count, 0, puts.slot_count * sizeof *puts.slots);
     puts.has_record = false;
     editing->puts = &puts;
     blitzdb_status status = run(editing, request);
@@ -247,10 +289,10 @@ static blitzdb_status run_puts(struct bzd_editing *editing, const struct bzd_req
 
 blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const struct bzd_request *request,
                                 blitzdb_status (*run)(struct bzd_editing *, const struct bzd_request *)) {
-    enum { PUT_BYTES = sizeof(union unfinished) + SLOTS_FOR_PUT * sizeof(uint32_t) };
+    enum { PUT_BYTES = sizeof(struct put) + SLOTS_FOR_PUT * sizeof(uint16_t) };
     union {
-        union unfinished unfinished[STACK_PUTS_MAX];
-        uint32_t hashes[STACK_PUTS_MAX * (PUT_BYTES / sizeof(uint32_t))];
+        struct put puts[STACK_PUTS_MAX];
+        uint16_t slots[STACK_PUTS_MAX * (PUT_BYTES / sizeof(uint16_t))];
     } room;
     if (!suits_request(editing, request))
         return BLITZDB_BUSY;

@@ -21,8 +21,8 @@ blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const struct bzd_re
                                 blitzdb_status (*run)(struct bzd_editing *, const struct bzd_request *));
 
 /**
- * Implements bzd_apply_put() during bzd_put_in_place(). It returns BUSY if the name has the same hash as an
- * earlier name of the call, because the call may then be editing one element twice.
+ * Implements bzd_apply_put() during bzd_put_in_place(). It may return BUSY if the name has the same hash as
+ * an earlier name of the call whose edit is not finished yet.
  */
 blitzdb_status bzd_put_reversibly(struct bzd_editing *editing, const struct bzd_edit *edit,
                                   struct bzd_found *found, bool is_last);

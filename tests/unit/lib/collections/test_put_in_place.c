@@ -335,32 +335,74 @@ static blitzdb_element *every(unsigned step, unsigned first, size_t count) {
     return members;
 }
 
-/* Without the check for repeats, nearly all members would be changed, changed back, and changed again. */
-Test(put_in_place, a_repeated_member_does_not_repeat_the_work) {
+Test(put_in_place, a_repeated_member_is_changed_twice_without_a_copy) {
     enum { COUNT = 40 };
     fill("bulk", SORTED, 0, 10 * NAMES, 0);
     fill("model", SORTED, 0, 10 * NAMES, 0);
+    const bzd_ref root = value_of("bulk").trees->root;
     blitzdb_element *members = every(50, 1, COUNT);
-    members[COUNT - 1].data = members[0].data;
+    members[COUNT - 1].data = members[COUNT / 2].data = members[0].data;
     searches = 0;
 
     OK(blitzdb_collection_add(db, T("bulk"), SORTED, COUNT, members, 0, &outcome));
 
     cr_assert_lt(searches, 3 * COUNT);
     cr_assert_eq(outcome.updated, COUNT);
+    cr_assert_eq(value_of("bulk").trees->root, root);
     for (unsigned i = 0; i < COUNT; i++)
         OK(blitzdb_collection_add(db, T("model"), SORTED, 1, &members[i], 0, NULL));
     expect_same("bulk", "model");
+}
+
+Test(put_in_place, a_later_value_replaces_a_shorter_one_without_a_copy) {
+    char value[8];
+    size_t size;
+    fill("k", HASH, 0, NAMES, 0);
+    OK(add(db, "k", HASH, "a=four b=four", 0));
+    const bzd_ref root = value_of("k").trees->root;
+
+    OK(add(db, "k", HASH, "a=1 a=longer b=1 b=22", 0));
+
+    cr_assert_eq(value_of("k").trees->root, root);
+    OK(blitzdb_hash_get(db, T("k"), T("a"), value, sizeof value, &size));
+    cr_assert(size == 6 && memcmp(value, "longer", size) == 0);
+    OK(blitzdb_hash_get(db, T("k"), T("b"), value, sizeof value, &size));
+    cr_assert(size == 2 && memcmp(value, "22", size) == 0);
+}
+
+/* Each call names two elements several times. The few scores tie, and often return to an earlier value. */
+Test(put_in_place, is_atomic_if_names_repeat) {
+    static const double scores[] = {0, 1, 2, 0.1, 1.0 / 3};
+    for (uint32_t type = HASH; type <= SORTED; type++) {
+        fill_both(type);
+        const uint64_t bytes = bytes_without_keys();
+        fill_both(type);
+        for (unsigned round = 0; round < 2 * ROUNDS; round++) {
+            struct call call = invent_call(type);
+            const size_t first = rng_below(&rng, 12);
+            call.kind = call.kind == CUTS || round % 4 > 0 ? ADDS : call.kind;
+            for (size_t i = 0; i < call.count; i++) {
+                call.elements[i] = invent_element(type, first + rng_below(&rng, 2));
+                call.elements[i].score = scores[rng_below(&rng, 5)];
+                call.elements[i].expire_at_ms = round % 16 == 1 ? invent_expiry() : 0;
+            }
+            run_despite_faults(db, &call);
+            compare_with_model(&call);
+        }
+        reopen();
+        expect_same("bulk", "model");
+        cr_assert_eq(bytes_without_keys(), bytes);
+    }
 }
 
 Test(put_in_place, many_puts_into_each_page_copy_the_pages) {
     fill("bulk", SET, 0, 2 * NAMES, 0);
     const bzd_ref root = value_of("bulk").trees->root;
 
-    OK(blitzdb_collection_add(db, T("bulk"), SET, NAMES / 4, every(1, 2 * NAMES - 1, NAMES / 4), 0,
+    OK(blitzdb_collection_add(db, T("bulk"), SET, NAMES / 3, every(1, 2 * NAMES - 1, NAMES / 3), 0,
                               &outcome));
 
-    cr_assert_eq(outcome.added, NAMES / 4 - 1);
+    cr_assert_eq(outcome.added, NAMES / 3 - 1);
     cr_assert_neq(value_of("bulk").trees->root, root);
 }
 
@@ -368,7 +410,7 @@ TestSuite(remove_in_place, .init = fixture_open, .fini = fixture_close, .timeout
 
 Test(remove_in_place, searches_once_for_each_member_and_copies_nothing) {
     enum { COUNT = 40 };
-    fill("k", SORTED, 0, NAMES, 0);
+    fill("k", SORTED, 0, 500 * COUNT, 0);
     const bzd_ref root = value_of("k").trees->root;
     searches = 0;
 
