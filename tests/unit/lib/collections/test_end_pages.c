@@ -90,6 +90,16 @@ Test(end_pages, pushes_and_pops_seldom_move_the_neighbour) {
     }
 }
 
+/* In a hash that is not compact, the last field of a page may take the position of a removed field. */
+Test(end_pages, a_compact_hash_of_several_pages_keeps_its_order) {
+    fill("k", HASH, 0, 300, 0);
+    fill("model", HASH, 1, 300, 0);
+
+    OK(blitzdb_collection_remove(db, T("k"), HASH, parse("00000000"), parsed, NULL));
+
+    expect_same("k", "model");
+}
+
 Test(end_pages, a_growing_set_allocates_for_few_members) {
     fill("set", SET, 0, LENGTH, 0);
     blocks = 0;

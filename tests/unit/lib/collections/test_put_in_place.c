@@ -4,6 +4,7 @@
 #include "counted_searches.h"
 #include "rng.h"
 #include "tree_fixture.h"
+#include "types/type_sorted_set.h"
 
 TestSuite(put_in_place, .init = fixture_open, .fini = fixture_close, .timeout = 300);
 
@@ -368,6 +369,29 @@ Test(put_in_place, a_later_value_replaces_a_shorter_one_without_a_copy) {
     cr_assert(size == 6 && memcmp(value, "longer", size) == 0);
     OK(blitzdb_hash_get(db, T("k"), T("b"), value, sizeof value, &size));
     cr_assert(size == 2 && memcmp(value, "22", size) == 0);
+}
+
+/* The first change is undone last. Its old index item needs the room that the item had before the second. */
+Test(put_in_place, undoing_a_second_change_keeps_the_size_of_the_index_item) {
+    struct bzd_score_change changes[2];
+    struct bzd_found found;
+    fill("k", SORTED, 0, NAMES, 0);
+    OK(blitzdb_sorted_set_add(db, T("k"), T("a"), 0.1));
+    struct bzd_value value = value_of("k");
+    bzd_value_retain(&value);
+    for (unsigned i = 0; i < 2; i++) {
+        const blitzdb_element member = {T("a"), .score = -1.0 - i};
+        cr_assert_not_null(bzd_value_find(&value, bzd_element_name(&member), 0, &found));
+        OK(bzd_sorted_set_begin_change(value.trees, &member, &found, &changes[i]));
+    }
+
+    bzd_sorted_set_end_change(value.trees, &changes[1], true);
+
+    cr_assert_eq(bzd_value_find(&value, bzd_slice_of(T("a")), 0, &found)->score, -1);
+    cr_assert_eq(bzd_place_item(&found.places[1]).size, sizeof(uint32_t) + sizeof(double));
+    bzd_sorted_set_end_change(value.trees, &changes[0], true);
+    expect_same_values(value, value_of("k"));
+    bzd_value_release(&value);
 }
 
 /* Each call names two elements several times. The few scores tie, and often return to an earlier value. */

@@ -86,6 +86,50 @@ Test(shared_pages, are_found_after_a_copy_has_shrunk_to_any_page) {
     release(&tree);
 }
 
+/* The copy's root is replaced by the last node, which is shared, and then by the only page of that node. */
+Test(shared_pages, are_found_after_a_copy_has_dropped_a_node_with_one_child) {
+    struct bzd_tree tree = {{&db->core->store.heap, 0}, bzd_type_list.shapes, 0};
+    struct bzd_place last = {0};
+    uint64_t count = 0;
+    while (last.depth < 2) {
+        insert(&tree, count);
+        bzd_place_at_rank(&last, &tree, count++);
+    }
+    cr_assert(last.nodes[1]->head.count == 2 && bzd_tree_owns_all(&tree, LENGTH));
+    /* This leaves one page in the last node, and the node before it is too full for a merge. */
+    OK(bzd_tree_cut(&tree, count - last.page->head.count, last.page->head.count));
+    bzd_place_at_rank(&last, &tree, bzd_tree_count(tree.home.heap, tree.root));
+    struct bzd_tree copy = tree;
+    bzd_heap_retain(copy.home.heap, copy.root);
+
+    OK(bzd_tree_cut(&copy, 0, last.nodes[0]->items - last.page->head.count));
+
+    bzd_heap_collect_bytes(copy.home.heap, UINT64_MAX);
+    expect_exact_answer(&tree);
+    release(&copy);
+    release(&tree);
+}
+
+Test(shared_pages, a_shared_page_of_the_name_index_keeps_a_pop_atomic) {
+    const blitzdb_range range = {sizeof range, .limit = 60};
+    fill("k", SORTED, 0, 600, 0);
+    fill("model", SORTED, 0, 600, 0);
+    const struct bzd_tree index = value_of("k").trees[1];
+    bzd_heap_retain(index.home.heap, index.root);
+    refuses_later_blocks = true;
+    blitzdb_status status = BLITZDB_NO_MEMORY;
+
+    for (refused_block = 1; status == BLITZDB_NO_MEMORY; refused_block++) {
+        expect_same("k", "model");
+        blocks = 0;
+        status = blitzdb_collection_take(db, T("k"), SORTED, &range, NULL, NULL, NULL);
+    }
+
+    OK(status);
+    refused_block = 0;
+    release(&index);
+}
+
 Test(shared_pages, a_large_tree_is_checked_over_several_calls) {
     const struct bzd_tree tree = make_tree();
     unsigned calls = 1;
