@@ -20,7 +20,7 @@ set(rare
     "^memory/arena_drain"
     "^order/"
     "^os/(dir|env|file|fork|listing|mapping|path|temp)"
-    "^pages/tree_(defrag|survey|unshare)"
+    "^pages/tree_(defrag|statistics|unshare)"
     "^recovery/(loader|recovery|progress)"
     "^snapshot/(backup|checkpoint|manifest|pace|retention|snapshot_)"
     "^store/(attachment|compact|defrag_schedule|key_events)"

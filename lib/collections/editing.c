@@ -159,7 +159,7 @@ static __attribute__((cold)) bool can_cut_in_place(const struct bzd_editing *edi
            cut->count < bzd_value_count(value) && bzd_editing_allows_in_place(editing) &&
            (!needs_reverse(editing) || has_small_reverse(value, cut)) &&
            bzd_tree_owns_range(value->trees, cut->rank, cut->count) &&
-           (!is_sorted_set || bzd_sorted_set_owns_names(value->trees, cut->count));
+           (!is_sorted_set || bzd_sorted_set_can_cut_names(value->trees, cut->count));
 }
 
 /** Returns true if the only edit of a call can be applied in place: it is atomic and does not remove the key.

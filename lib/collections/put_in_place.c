@@ -17,14 +17,16 @@ enum action {
 /** A mask of the outcomes of the call for which an action is taken. */
 enum { IF_UNDONE = 1, IF_FINISHED = 2 };
 
-/** One put. It is *pending* if its action is needed to finish it. */
+/** One put. It is *pending* if `when` has IF_FINISHED. */
 struct put {
-    /** For a field that has or gets an expiry, this equals no name, so that no later put replaces this put.
+    /**
+     * If the field has or gets an expiry, the size is SIZE_MAX, which matches no name. A repeat of the name
+     * then gets BUSY, because it would decide by an expiry that a pending put has yet to change.
      */
     struct bzd_slice name;
     uint32_t hash;
     uint8_t action; /**< an ::action */
-    uint8_t when;
+    uint8_t when;   /**< IF_UNDONE, IF_FINISHED, both or neither */
     union {
         size_t edit_at;              /**< the offset of the edit in `taken` */
         uint8_t stub[BZD_STUB_SIZE]; /**< the blob, which is retained until the end of the call */
@@ -215,9 +217,9 @@ static bool scores_descend(const struct bzd_puts *puts) {
 }
 
 /**
- * Finishes all puts, or undoes them from last to first. Neither needs memory. Removing a member invalidates
- * the saved positions (bookmarks) of the members after it, so higher scores are finished first if that is
- * easy.
+ * Finishes or undoes all puts, from last to first. Neither needs memory. Removing a member invalidates the
+ * saved positions (bookmarks) of the members after it, so puts with descending scores are finished from first
+ * to last instead.
  */
 static void end_puts(struct bzd_editing *editing, const struct bzd_puts *puts, bool is_undone) {
     const bool is_forwards = !is_undone && scores_descend(puts);

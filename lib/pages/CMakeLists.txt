@@ -15,5 +15,5 @@ target_sources(
             tree_common.c
             tree_defrag.c
             tree_load.c
-            tree_survey.c
-    tree_unshare.c)
+            tree_statistics.c
+            tree_unshare.c)

@@ -82,7 +82,10 @@ const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index) {
     /* A loop is faster in a small page, and at the head of a queue. */
     if (index <= 1 || page->head.count <= FEW_ITEMS || end - sizes < index + HALF_PAGE)
         return body + sum_of(sizes, index);
-    /* In the second half of a page, the sizes from `index` on are subtracted from its end. */
+    /*
+     * Up to HALF_PAGE, the result is `body` plus the sizes before `index`. After that, it is `end` minus the
+     * other sizes. A mask selects the case, because a branch would often be mispredicted.
+     */
     const size_t mask = 0 - (size_t)(index > HALF_PAGE);
     const size_t sum =
         masked_sum_of(sizes + (index & mask), index + ((page->head.count - 2 * index) & (unsigned)mask));
@@ -238,16 +241,18 @@ struct change_sizes {
  */
 static inline size_t choose_gap(const struct bzd_page *old, const struct bzd_page *block,
                                 const struct change_sizes *sizes) {
-    enum { INDEX_SHARE = 8 };
+    /* If all bodies have to move, 1/GAP_SHARE of the unused bytes is kept for new tags and size bytes. */
+    enum { GAP_SHARE = 8 };
     const size_t unused = block->block_size - HEAD_SIZE - sizes->total;
     const size_t gap_max = unused < UINT8_MAX ? unused : UINT8_MAX;
-    const size_t moving_after = bzd_page_gap(old) - sizes->index_growth;
-    const size_t moving_before = moving_after - sizes->body_growth;
-    if (block == old && sizes->before < sizes->after && moving_before <= gap_max)
-        return moving_before;
+    const size_t gap_if_back_moves = bzd_page_gap(old) - sizes->index_growth;
+    const size_t gap_if_front_moves = gap_if_back_moves - sizes->body_growth;
+    if (block == old && sizes->before < sizes->after && gap_if_front_moves <= gap_max)
+        return gap_if_front_moves;
+    const bool inserts_without_tag = sizes->index_growth == 1;
     if (sizes->before == 0) /* A queue that changes at its head will probably do the same again. */
-        return sizes->index_growth == 1 ? gap_max : 0;
-    return block == old && moving_after <= gap_max ? moving_after : gap_max / INDEX_SHARE;
+        return inserts_without_tag ? gap_max : 0;
+    return block == old && gap_if_back_moves <= gap_max ? gap_if_back_moves : gap_max / GAP_SHARE;
 }
 
 static inline void move_bytes(uint8_t *to, const uint8_t *from, size_t size) {
@@ -313,8 +318,8 @@ static bool exchange(struct bzd_page_change *change, unsigned removed, const str
 }
 
 /**
- * Appends an item, if the gap and the end of the block have room for it, so that no body has to move. It
- * must leave a gap.
+ * Appends an item, if the gap and the end of the block have room for it, so that no body has to move. At
+ * least one byte of the gap must remain, because it stores the size of the gap.
  */
 static inline bool append_in_place(struct bzd_page_change *change, const struct bzd_cell *cell) {
     struct bzd_page *page = change->page;

@@ -121,7 +121,7 @@ blitzdb_status bzd_page_put(struct bzd_page_change *change, bool replaces, const
 bool bzd_page_replace_front(const struct bzd_page_change *change, size_t old_front_size,
                             struct bzd_slice front);
 void bzd_page_remove(struct bzd_page_change *change, unsigned count);
-/** Removes one item of a page with tags. If the last item has the same size, it takes its position. */
+/** Removes one item of a page with tags. A last item of the same size moves into the freed position. */
 void bzd_page_remove_unordered(struct bzd_page_change *change);
 
 #endif

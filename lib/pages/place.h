@@ -5,7 +5,7 @@
  * Every collection is a B+tree whose nodes count the items of each child; a small one is a single page. The
  * *shape* says what the keys of its nodes are:
  *
- *     hashed    the least hash that belongs to a child; a page has its items in insertion order, with tags
+ *     hashed    the least hash that belongs to a child; the items of a page are unordered, and have tags
  *     ordered   the key of a child's first item; between equal keys the items themselves decide
  *     neither   nothing: items stay where they were put
  *

@@ -1,6 +1,7 @@
 #include "pages/splice.h"
 
-/** A page consists of the tags, the sizes and the bodies of its items. */
+/** A page consists of the tags, the sizes and the bodies of its items. Its gap is copied with the last sizes.
+ */
 enum { SECTIONS = 3 };
 
 /** Finds the position of an item in each section. `index` may equal the count, for their ends. */
@@ -30,13 +31,13 @@ bool bzd_page_insert_many(struct bzd_home home, bzd_ref *ref, unsigned index, co
     page->head.flags = old->head.flags | added->head.flags;
     page->head.count = (uint8_t)(old->head.count + count);
     page->head.size = (uint16_t)size;
-    const uint8_t *gaps[SECTIONS], *ends[SECTIONS], *from_old = old->bytes, *from_added = added->bytes;
+    const uint8_t *splits[SECTIONS], *ends[SECTIONS], *from_old = old->bytes, *from_added = added->bytes;
     uint8_t *to = page->bytes;
-    find_sections(old, index, gaps);
+    find_sections(old, index, splits);
     find_sections(added, count, ends);
-    for (unsigned i = 0; i < SECTIONS; from_old = gaps[i], from_added = ends[i++]) {
-        memcpy(to, from_old, (size_t)(gaps[i] - from_old));
-        to += gaps[i] - from_old;
+    for (unsigned i = 0; i < SECTIONS; from_old = splits[i], from_added = ends[i++]) {
+        memcpy(to, from_old, (size_t)(splits[i] - from_old));
+        to += splits[i] - from_old;
         memcpy(to, from_added, (size_t)(ends[i] - from_added));
         to += ends[i] - from_added;
     }

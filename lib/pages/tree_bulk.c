@@ -27,8 +27,8 @@ static bool owns_block(const struct bzd_heap *heap, bzd_ref ref, size_t *nodes_l
     return true;
 }
 
-bool bzd_tree_owns_all(const struct bzd_tree *tree, size_t effort) {
-    size_t nodes_left = BZD_TREE_DEPTH_MAX + effort;
+bool bzd_tree_owns_all(const struct bzd_tree *tree, size_t change_count) {
+    size_t nodes_left = BZD_TREE_DEPTH_MAX * change_count;
     return tree->root == 0 || owns_block(tree->home.heap, tree->root, &nodes_left);
 }
 

@@ -14,11 +14,15 @@
  */
 bool bzd_tree_owns_range(const struct bzd_tree *tree, uint64_t rank, uint64_t count);
 /**
- * Returns true if no node or page of a tree is shared. It visits only the nodes that were created or copied
- * since an earlier call checked them. After about `effort` such nodes it returns false, and the next call
- * continues. Only the thread that may change the tree may call it.
+ * Returns true if it can prove that no node or page of a tree is shared. It clears ::BZD_MAY_SHARE_BELOW in
+ * the nodes that it has checked, and later calls skip them. Only the thread that may change the tree may
+ * call it.
+ *
+ * To limit its cost, it returns false after it has visited ::BZD_TREE_DEPTH_MAX nodes for each of the
+ * `change_count` items that the caller wants to change. That is more than the caller will mark again by
+ * copying the paths to those items, so repeated calls succeed in the end.
  */
-bool bzd_tree_owns_all(const struct bzd_tree *tree, size_t effort);
+bool bzd_tree_owns_all(const struct bzd_tree *tree, size_t change_count);
 
 /**
  * Removes the items for which `is_removed` returns true, in one pass over a tree without deadlines. After

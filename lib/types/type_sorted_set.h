@@ -30,12 +30,13 @@ struct bzd_score_change {
  */
 blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb_element *element,
                                            struct bzd_found *found, struct bzd_score_change *change_out);
-/** Returns true if the ordered tree has an item with this name and score, which may be that of a change. */
+/** Returns true if the ordered tree has an item with this name and score, including the old item of an
+ * unfinished change. */
 bool bzd_sorted_set_has_item(const struct bzd_tree *trees, const blitzdb_element *element);
 /** Completes a change from bzd_sorted_set_begin_change(), or undoes it if `is_undone`. It cannot fail. */
 void bzd_sorted_set_end_change(struct bzd_tree *trees, const struct bzd_score_change *change, bool is_undone);
 
 /** Returns true if a CUT of this many members certainly needs no allocation for the name index. */
-bool bzd_sorted_set_owns_names(const struct bzd_tree *trees, uint64_t count);
+bool bzd_sorted_set_can_cut_names(const struct bzd_tree *trees, uint64_t count);
 
 #endif

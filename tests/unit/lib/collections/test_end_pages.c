@@ -46,7 +46,7 @@ Test(end_pages, a_stack_keeps_its_page_at_any_height) {
     }
 }
 
-Test(end_pages, the_spare_room_is_small_and_only_at_the_ends) {
+Test(end_pages, pushes_leave_little_spare_room_and_only_at_the_ends) {
     for (unsigned i = 0; i < LENGTH; i++) {
         push(i % 2);
         const struct bzd_value list = value_of("list");

@@ -134,10 +134,32 @@ Test(shared_pages, a_large_tree_is_checked_over_several_calls) {
     const struct bzd_tree tree = make_tree();
     unsigned calls = 1;
 
-    while (!bzd_tree_owns_all(&tree, 0) && calls < LENGTH)
+    while (!bzd_tree_owns_all(&tree, 1) && calls < LENGTH)
         calls++;
 
     cr_assert(calls > 2 && calls < 10, "%u calls", calls);
-    cr_assert(bzd_tree_owns_all(&tree, 0));
+    cr_assert(bzd_tree_owns_all(&tree, 1));
+    release(&tree);
+}
+
+/* A caller whose check fails copies the paths to its items, and the next check has to visit those copies. */
+Test(shared_pages, the_check_catches_up_with_a_caller_that_copies_paths) {
+    enum { CHANGES = 20, CALLS_MAX = 20 };
+    struct bzd_tree tree = make_tree();
+    const struct bzd_heap *heap = tree.home.heap;
+    while (bzd_node_at(heap, tree.root)->head.count < CHANGES)
+        insert(&tree, 1);
+    const uint64_t stride = bzd_tree_count(heap, tree.root) / CHANGES;
+    unsigned calls = 1;
+
+    for (; !bzd_tree_owns_all(&tree, CHANGES) && calls < CALLS_MAX; calls++) {
+        const struct bzd_tree original = tree;
+        bzd_heap_retain(heap, original.root);
+        for (uint64_t i = 0; i < CHANGES; i++)
+            OK(bzd_tree_cut(&tree, i * stride, 1));
+        release(&original);
+    }
+
+    cr_assert_lt(calls, CALLS_MAX);
     release(&tree);
 }

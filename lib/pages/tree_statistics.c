@@ -1,5 +1,4 @@
-/** The functions of place.h that may have to read many pages of a tree, to find its deadlines or shared
- * bytes. */
+/** The functions of place.h that may read many pages of a tree, to find its deadlines or shared bytes. */
 #include "pages/place.h"
 
 uint64_t bzd_tree_shared_bytes(const struct bzd_heap *heap, bzd_ref root, bool may_be_shared) {
