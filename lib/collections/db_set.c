@@ -26,7 +26,8 @@ blitzdb_status blitzdb_set_remove(blitzdb *db, const void *key, size_t key_size,
                           bzd_slice_of(member, member_size));
 }
 
-enum { DRAWN_MAX = 64 };
+/** Members are drawn in batches, because drawing takes quadratic time. Several batches copy pages. */
+enum { DRAWN_MAX = 256 };
 
 /**
  * Draws `count` distinct random members, and copies them to `editing->taken` in the order drawn. `ranks`
@@ -63,7 +64,7 @@ static blitzdb_status run_pop(struct bzd_editing *editing, const struct bzd_requ
         struct bzd_decoded last;
         left -= count;
         status = draw(editing, count, ranks, &last);
-        /* An optimistic transaction can remove a single member in place, but only by its name. */
+        /* A removal by name is made in place even while a read view is open. */
         if (status == BLITZDB_OK)
             status = request->number == 1 ? bzd_editing_remove(editing, bzd_element_name(&last.element), true)
                                           : bzd_editing_remove_ranks(editing, ranks, count, left == 0);

@@ -129,7 +129,8 @@ bool bzd_editing_allows_in_place(const struct bzd_editing *editing) {
 /*
  * An optimistic transaction normally records undo edits for its rollback. It copies the pages instead if a
  * CUT or a push has more than REVERSED_MAX elements, or if the undo edits for several elements would exceed
- * REVERSED_BYTES_MAX bytes.
+ * REVERSED_BYTES_MAX bytes. The first limit does not apply to a sorted set with a name index, because its
+ * members are scattered over the pages of that index.
  */
 enum { REVERSED_MAX = 16, REVERSED_BYTES_MAX = 32 * 1024 };
 
@@ -140,7 +141,7 @@ static __attribute__((noinline)) bool needs_reverse(const struct bzd_editing *ed
 static bool has_small_reverse(const struct bzd_value *value, const struct bzd_edit *cut) {
     struct bzd_decoded decoded;
     size_t bytes = 0;
-    if (cut->count > REVERSED_MAX)
+    if (cut->count > REVERSED_MAX && value->trees[1].root == 0)
         return false;
     for (uint64_t i = 0; i < cut->count; i++, bytes += decoded.element.size)
         bzd_value_at(value, cut->rank + i, &decoded);
@@ -341,17 +342,23 @@ bzd_editing_remove_ranks(struct bzd_editing *editing, const uint32_t ranks[], si
     struct bzd_tree *tree = editing->value.trees;
     struct bzd_place place;
     struct bzd_record record;
-    bool is_in_place = is_last && bzd_editing_allows_in_place(editing) && !needs_reverse(editing);
+    bool is_in_place = is_last && bzd_editing_allows_in_place(editing);
+    const bool is_logged = bzd_editing_is_logged(editing), needs_names = is_logged || needs_reverse(editing);
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
-        struct bzd_decoded member;
         bzd_place_at_rank(&place, tree, ranks[i]);
+        if (needs_names) {
+            struct bzd_found found;
+            found.is_there = true;
+            editing->value.type->decode(bzd_place_item(&place), &found.it);
+            const struct bzd_edit edit = bzd_edit_of_removal(found.it.element.data, found.it.element.size);
+            status = is_in_place ? bzd_editing_prepare(editing, &edit, &found) : BLITZDB_BUSY;
+            is_in_place = status != BLITZDB_BUSY;
+            if (!is_in_place)
+                status = is_logged ? log_edits(editing, &edit) : BLITZDB_OK;
+        }
+        /* Preparing may save a rollback state that shares the pages, so sharing is checked afterwards. */
         is_in_place = is_in_place && !bzd_place_is_shared(&place);
-        if (!bzd_editing_is_logged(editing))
-            continue;
-        editing->value.type->decode(bzd_place_item(&place), &member);
-        const struct bzd_edit edit = bzd_edit_of_removal(member.element.data, member.element.size);
-        status = log_edits(editing, &edit);
     }
     if (!is_in_place)
         take_read_view(editing);

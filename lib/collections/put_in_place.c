@@ -2,6 +2,7 @@
 
 #include "types/type_hash.h"
 #include "types/type_sorted_set.h"
+#include "write/txn_edit.h"
 
 enum { PUTS_MAX = 4096, STACK_PUTS_MAX = 128, SLOTS_FOR_PUT = 4 };
 
@@ -256,8 +257,12 @@ static bool suits_request(struct bzd_editing *editing, const struct bzd_request 
         count > FEW_PUTS + bzd_value_count(&editing->value) / ELEMENTS_FOR_PUT ||
         !is_plainly_hashed(&editing->value))
         return false;
-    /* New sorted set members that come in order are probably adjacent, and a bulk load is then faster. */
+    /*
+     * New sorted set members that come in order are probably adjacent, and a bulk load is then faster. In an
+     * optimistic transaction, however, it would copy a page of the name index for each member.
+     */
     return count <= FEW_MEMBERS || editing->value.type != &bzd_type_sorted_set || !begins_in_order(request) ||
+           bzd_txn_needs_reverse(editing->subject.txn, editing->subject.txn_key) ||
            bzd_editing_find(editing, bzd_element_name(request->elements), &found) != NULL;
 }
 
