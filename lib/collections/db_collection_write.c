@@ -97,7 +97,7 @@ static blitzdb_status run_remove(struct bzd_editing *editing, const struct bzd_r
     if (bzd_type_refuses(editing->value.type, BZD_EDIT_REMOVE))
         return BLITZDB_WRONG_TYPE;
     const size_t count = request->count;
-    blitzdb_status status = count > 1 ? bzd_remove_in_place(editing, request->elements, count) : BLITZDB_BUSY;
+    blitzdb_status status = count > 1 ? bzd_remove_in_place(editing, request) : BLITZDB_BUSY;
     if (status != BLITZDB_BUSY)
         return status;
     status = BLITZDB_OK;

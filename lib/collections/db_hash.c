@@ -1,6 +1,7 @@
 /** The calls of hash.h. */
 #include "collections/db_collection_write.h"
 #include "collections/reading.h"
+#include "collections/remove_in_place.h"
 #include "types/string.h"
 #include "types/type_hash.h"
 #include "write/change.h"
@@ -132,8 +133,10 @@ static blitzdb_status expire_each(struct bzd_editing *editing, const struct bzd_
         const blitzdb_element *old =
             bzd_editing_find(editing, bzd_element_name(&request->elements[i]), &found);
         int32_t result = judge(editing, old, at_ms, request->flags);
-        if (see != NULL)
+        if (see != NULL && i == editing->shown_count) { /* An attempt in place may have shown it already. */
+            editing->shown_count++;
             (void)see(request->results.user, old);
+        }
         if (results != NULL)
             results[i] = result;
         if (result < BLITZDB_FIELD_CHANGED)
@@ -149,12 +152,16 @@ static blitzdb_status expire_each(struct bzd_editing *editing, const struct bzd_
 }
 
 /**
- * Changes the expiry of fields. It tries to do so in place only if there is no `see`, because a failed
- * attempt is repeated on a copy, and `see` must be called only once for each field.
+ * Changes the expiry of fields in place if possible, and otherwise on a copy. In place, removing an expiry is
+ * postponed, so `see` would get the old expiry for a repeated field. That case always uses a copy.
  */
 static blitzdb_status run_expire_at(struct bzd_editing *editing, const struct bzd_request *request) {
-    const blitzdb_status status =
-        request->results.see == NULL ? bzd_put_in_place(editing, request, expire_each) : BLITZDB_BUSY;
+    blitzdb_status status = BLITZDB_BUSY;
+    editing->shown_count = 0;
+    if (request->results.see == NULL || request->number != 0)
+        status = bzd_put_in_place(editing, request, expire_each);
+    else if (request->flags == BLITZDB_EXPIRE_FROM_NOW && request->count > 1) /* The fields expire at once. */
+        status = bzd_remove_in_place(editing, request);
     return status == BLITZDB_BUSY ? expire_each(editing, request) : status;
 }
 

@@ -433,8 +433,8 @@ blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status statu
  * meanwhile. A Raft leader never uses it, because it does not know when a follower writes a snapshot. That
  * follower would stop applying frames once the kept lists exceeded their budget (copy_sources.h).
  */
-void bzd_editing_name_source(struct bzd_editing *to, const struct bzd_editing *from,
-                             const struct bzd_move *move) {
+__attribute__((cold)) void bzd_editing_name_source(struct bzd_editing *to, const struct bzd_editing *from,
+                                                   const struct bzd_move *move) {
     enum { SAVED_BYTES_MIN = 768 };
     const struct bzd_core *core = to->core;
     if (move->put.element.size < from->subject.txn_key->key.size + SAVED_BYTES_MIN ||

@@ -7,13 +7,13 @@
 /**
  * Logs the removal of each given name that exists. Returns NOT_FOUND if none exists, or BUSY if a page is
  * shared or a field has expired. A name that is given twice is logged twice, which is harmless, because a
- * replay skips names that do not exist. `found` receives the result of the search for the last name.
+ * replay skips names that do not exist. `found` receives the result of the search for the first name.
  */
 static blitzdb_status log_removals(struct bzd_editing *editing, const blitzdb_element names[], size_t count,
                                    struct bzd_found *found) {
     const struct bzd_value *value = &editing->value;
     blitzdb_status status = BLITZDB_NOT_FOUND;
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = count; i-- > 0;) {
         const struct bzd_edit edit = bzd_edit_of_removal(names[i].data, names[i].size);
         const bool is_live = bzd_editing_find(editing, bzd_element_name(&names[i]), found) != NULL;
         if (!found->is_there)
@@ -35,9 +35,10 @@ static void remove_found(struct bzd_editing *editing, const struct bzd_edit *edi
         found->is_there && value->type->apply(value->trees, edit, found) == BLITZDB_OK;
 }
 
-/** Checks and logs each name first, and then searches for it again to remove it. */
-static blitzdb_status check_and_remove(struct bzd_editing *editing, const blitzdb_element names[],
-                                       size_t count) {
+/** Checks and logs each name first, and then searches for it again to show and remove it. */
+static blitzdb_status check_and_remove(struct bzd_editing *editing, const struct bzd_request *request) {
+    const blitzdb_element *names = request->elements;
+    const size_t count = request->count;
     struct bzd_record record;
     struct bzd_found found;
     blitzdb_status status = log_removals(editing, names, count, &found);
@@ -45,10 +46,12 @@ static blitzdb_status check_and_remove(struct bzd_editing *editing, const blitzd
         status = bzd_editing_begin_in_place(editing, &record);
     if (status != BLITZDB_OK)
         return status;
-    for (size_t i = count; i-- > 0;) {
+    for (size_t i = 0; i < count; i++) {
         const struct bzd_edit edit = bzd_edit_of_removal(names[i].data, names[i].size);
-        if (i + 1 < count) /* The result of the search for the last name is still valid. */
+        if (i > 0) /* The result of the search for the first name is still valid. */
             editing->value.type->find(editing->value.trees, bzd_element_name(&names[i]), &found);
+        if (request->results.see != NULL)
+            (void)request->results.see(request->results.user, found.is_there ? &found.it.element : NULL);
         remove_found(editing, &edit, &found);
     }
     return bzd_editing_end_in_place(editing, &record, BLITZDB_OK);
@@ -100,24 +103,28 @@ static blitzdb_status remove_owned(struct bzd_editing *editing, const blitzdb_el
     return bzd_editing_end_in_place(editing, &record, BLITZDB_OK);
 }
 
-static blitzdb_status remove_names(struct bzd_editing *editing, const blitzdb_element names[], size_t count) {
+static blitzdb_status remove_names(struct bzd_editing *editing, const struct bzd_request *request) {
     /* With fewer elements than this for each name, copying the pages costs less than searching twice. */
     enum { ELEMENTS_FOR_NAME = 32 };
     const struct bzd_value *value = &editing->value;
+    const size_t count = request->count;
     const bool has_deadlines = bzd_value_has_deadlines(value);
     const uint64_t length = bzd_value_length(value, has_deadlines ? bzd_editing_now_ms(editing) : 0);
     /* With as many names as elements, the key might have to be deleted. */
     if (count >= length || !bzd_editing_allows_in_place(editing))
         return BLITZDB_BUSY;
-    if (!has_deadlines && !bzd_txn_needs_reverse(editing->subject.txn, editing->subject.txn_key) &&
+    if (!has_deadlines && request->results.see == NULL &&
+        !bzd_txn_needs_reverse(editing->subject.txn, editing->subject.txn_key) &&
         bzd_tree_owns_all(&value->trees[0], count) && bzd_tree_owns_all(&value->trees[1], count))
-        return remove_owned(editing, names, count);
-    return count < length / ELEMENTS_FOR_NAME ? check_and_remove(editing, names, count) : BLITZDB_BUSY;
+        return remove_owned(editing, request->elements, count);
+    return count < length / ELEMENTS_FOR_NAME ? check_and_remove(editing, request) : BLITZDB_BUSY;
 }
 
-blitzdb_status bzd_remove_in_place(struct bzd_editing *editing, const blitzdb_element names[], size_t count) {
-    const blitzdb_status status = remove_names(editing, names, count);
+blitzdb_status bzd_remove_in_place(struct bzd_editing *editing, const struct bzd_request *request) {
+    const blitzdb_status status = remove_names(editing, request);
     if (status != BLITZDB_OK) /* After BUSY, the caller logs the edits again. */
         editing->edits.size = 0;
-    return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
+    if (status != BLITZDB_NOT_FOUND)
+        return status;
+    return request->results.see != NULL ? BLITZDB_BUSY : BLITZDB_OK; /* The caller shows the absent names. */
 }

@@ -8,12 +8,13 @@
 #ifndef BZD_REMOVE_IN_PLACE_H
 #define BZD_REMOVE_IN_PLACE_H
 
-#include "collections/editing.h"
+#include "collections/request.h"
 
 /**
- * Removes the elements with these names, as the only edits of a call. This returns BUSY if the caller has to
- * remove them from a copy instead. Unless it returns OK, no element has changed.
+ * Removes the elements that a request names, as the only edits of a call. If the request has a `see`, it
+ * receives each element before its removal, or NULL. This returns BUSY if the caller has to remove them from
+ * a copy instead. Unless it returns OK, it has changed and shown nothing.
  */
-blitzdb_status bzd_remove_in_place(struct bzd_editing *editing, const blitzdb_element names[], size_t count);
+blitzdb_status bzd_remove_in_place(struct bzd_editing *editing, const struct bzd_request *request);
 
 #endif
