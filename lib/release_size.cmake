@@ -40,7 +40,7 @@ set(hot
     "^query/(hits|key_batch|field_distance)"
     "^store/shard(_partitions)?[.]"
     "^strings/(bit_|hyperloglog_registers)"
-    "^table/table(_grow)?[.]"
+    "^table/table[.]"
     "^text/(post|term)"
     "^types/(entry|type_hash)"
     "^vector/(code_block|metric|probe|rotation)"

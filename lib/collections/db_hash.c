@@ -132,9 +132,11 @@ static blitzdb_status expire_each(struct bzd_editing *editing, const struct bzd_
         struct bzd_found found;
         const blitzdb_element *old =
             bzd_editing_find(editing, bzd_element_name(&request->elements[i]), &found);
+        if (bzd_put_is_pending(editing, &found)) /* `old` would have an outdated expiry. */
+            return BLITZDB_BUSY;
         int32_t result = judge(editing, old, at_ms, request->flags);
-        if (see != NULL && i == editing->shown_count) { /* An attempt in place may have shown it already. */
-            editing->shown_count++;
+        if (see != NULL && i == editing->callback_count) { /* An earlier attempt may have passed the field. */
+            editing->callback_count++;
             (void)see(request->results.user, old);
         }
         if (results != NULL)
@@ -151,17 +153,13 @@ static blitzdb_status expire_each(struct bzd_editing *editing, const struct bzd_
     return status;
 }
 
-/**
- * Changes the expiry of fields in place if possible, and otherwise on a copy. In place, removing an expiry is
- * postponed, so `see` would get the old expiry for a repeated field. That case always uses a copy.
- */
+/** Changes the expiry of fields in place if possible, and otherwise on a copy. */
 static blitzdb_status run_expire_at(struct bzd_editing *editing, const struct bzd_request *request) {
-    blitzdb_status status = BLITZDB_BUSY;
-    editing->shown_count = 0;
-    if (request->results.see == NULL || request->number != 0)
-        status = bzd_put_in_place(editing, request, expire_each);
-    else if (request->flags == BLITZDB_EXPIRE_FROM_NOW && request->count > 1) /* The fields expire at once. */
-        status = bzd_remove_in_place(editing, request);
+    const bool gets_and_deletes = request->results.see != NULL && request->number == 0 &&
+                                  request->flags == BLITZDB_EXPIRE_FROM_NOW && request->count > 1;
+    editing->callback_count = 0;
+    const blitzdb_status status = gets_and_deletes ? bzd_remove_in_place(editing, request)
+                                                   : bzd_put_in_place(editing, request, expire_each);
     return status == BLITZDB_BUSY ? expire_each(editing, request) : status;
 }
 

@@ -26,7 +26,10 @@ blitzdb_status blitzdb_set_remove(blitzdb *db, const void *key, size_t key_size,
                           bzd_slice_of(member, member_size));
 }
 
-/** Members are drawn in batches, because drawing takes quadratic time. Several batches copy pages. */
+/**
+ * Members are drawn in batches, because drawing takes quadratic time. A pop that needs more than one batch
+ * uses copy-on-write.
+ */
 enum { DRAWN_MAX = 256 };
 
 /**
@@ -64,7 +67,7 @@ static blitzdb_status run_pop(struct bzd_editing *editing, const struct bzd_requ
         struct bzd_decoded last;
         left -= count;
         status = draw(editing, count, ranks, &last);
-        /* A removal by name is made in place even while a read view is open. */
+        /* A single member is removed by name, which works in place even while a read view is open. */
         if (status == BLITZDB_OK)
             status = request->number == 1 ? bzd_editing_remove(editing, bzd_element_name(&last.element), true)
                                           : bzd_editing_remove_ranks(editing, ranks, count, left == 0);

@@ -129,8 +129,8 @@ bool bzd_editing_allows_in_place(const struct bzd_editing *editing) {
 /*
  * An optimistic transaction normally records undo edits for its rollback. It copies the pages instead if a
  * CUT or a push has more than REVERSED_MAX elements, or if the undo edits for several elements would exceed
- * REVERSED_BYTES_MAX bytes. The first limit does not apply to a sorted set with a name index, because its
- * members are scattered over the pages of that index.
+ * REVERSED_BYTES_MAX bytes. The first limit does not apply to a sorted set with a name index, because
+ * copy-on-write would copy a page of that index for each member.
  */
 enum { REVERSED_MAX = 16, REVERSED_BYTES_MAX = 32 * 1024 };
 
@@ -138,10 +138,17 @@ static __attribute__((noinline)) bool needs_reverse(const struct bzd_editing *ed
     return bzd_txn_needs_reverse(editing->subject.txn, editing->subject.txn_key);
 }
 
+/** Returns true if earlier calls have recorded too many undo edits. The caller must be about to edit. */
+static __attribute__((noinline)) bool prefers_copy(const struct bzd_editing *editing) {
+    return bzd_txn_prefers_copy(editing->subject.txn, editing->subject.txn_key, &editing->value,
+                                REVERSED_BYTES_MAX);
+}
+
 static bool has_small_reverse(const struct bzd_value *value, const struct bzd_edit *cut) {
     struct bzd_decoded decoded;
     size_t bytes = 0;
-    if (cut->count > REVERSED_MAX && value->trees[1].root == 0)
+    const bool has_name_index = value->trees[1].root != 0;
+    if (cut->count > REVERSED_MAX && !has_name_index)
         return false;
     for (uint64_t i = 0; i < cut->count; i++, bytes += decoded.element.size)
         bzd_value_at(value, cut->rank + i, &decoded);
@@ -158,9 +165,9 @@ static __attribute__((cold)) bool can_cut_in_place(const struct bzd_editing *edi
     const bool is_sorted_set = value->type == &bzd_type_sorted_set;
     return (is_sorted_set || value->type == &bzd_type_list) && cut->count <= BZD_FEW_ELEMENTS &&
            cut->count < bzd_value_count(value) && bzd_editing_allows_in_place(editing) &&
-           (!needs_reverse(editing) || has_small_reverse(value, cut)) &&
+           (!needs_reverse(editing) || (!prefers_copy(editing) && has_small_reverse(value, cut))) &&
            bzd_tree_owns_range(value->trees, cut->rank, cut->count) &&
-           (!is_sorted_set || bzd_sorted_set_can_cut_names(value->trees, cut->count));
+           (!is_sorted_set || bzd_sorted_set_can_cut_in_place(value->trees, cut->count));
 }
 
 /** Returns true if the only edit of a call can be applied in place: it is atomic and does not remove the key.
@@ -212,10 +219,12 @@ static __attribute__((noinline)) blitzdb_status log_edits(struct bzd_editing *ed
 __attribute__((cold)) blitzdb_status
 bzd_editing_prepare(struct bzd_editing *editing, const struct bzd_edit *edit, const struct bzd_found *found) {
     const struct bzd_subject *subject = &editing->subject;
+    const bool is_first = editing->reversed_bytes == 0;
     editing->reversed_bytes += edit->element.size;
     if (found->is_there && edit->kind != BZD_EDIT_EXPIRE)
         editing->reversed_bytes += found->it.element.value_size;
-    if (editing->reversed_bytes > REVERSED_BYTES_MAX && needs_reverse(editing))
+    if (needs_reverse(editing) &&
+        (editing->reversed_bytes > REVERSED_BYTES_MAX || (is_first && prefers_copy(editing))))
         return BLITZDB_BUSY;
     const blitzdb_status status =
         bzd_txn_prepare_edit(subject->txn, subject->txn_key, &editing->value, edit, found);
@@ -343,7 +352,8 @@ bzd_editing_remove_ranks(struct bzd_editing *editing, const uint32_t ranks[], si
     struct bzd_place place;
     struct bzd_record record;
     bool is_in_place = is_last && bzd_editing_allows_in_place(editing);
-    const bool is_logged = bzd_editing_is_logged(editing), needs_names = is_logged || needs_reverse(editing);
+    const bool is_logged = bzd_editing_is_logged(editing);
+    const bool needs_names = is_logged || needs_reverse(editing); /* Records and undo edits have no ranks. */
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
         bzd_place_at_rank(&place, tree, ranks[i]);
@@ -352,8 +362,8 @@ bzd_editing_remove_ranks(struct bzd_editing *editing, const uint32_t ranks[], si
             found.is_there = true;
             editing->value.type->decode(bzd_place_item(&place), &found.it);
             const struct bzd_edit edit = bzd_edit_of_removal(found.it.element.data, found.it.element.size);
-            status = is_in_place ? bzd_editing_prepare(editing, &edit, &found) : BLITZDB_BUSY;
-            is_in_place = status != BLITZDB_BUSY;
+            is_in_place =
+                is_in_place && (status = bzd_editing_prepare(editing, &edit, &found)) != BLITZDB_BUSY;
             if (!is_in_place)
                 status = is_logged ? log_edits(editing, &edit) : BLITZDB_OK;
         }
@@ -433,8 +443,8 @@ blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status statu
  * meanwhile. A Raft leader never uses it, because it does not know when a follower writes a snapshot. That
  * follower would stop applying frames once the kept lists exceeded their budget (copy_sources.h).
  */
-__attribute__((cold)) void bzd_editing_name_source(struct bzd_editing *to, const struct bzd_editing *from,
-                                                   const struct bzd_move *move) {
+void bzd_editing_name_source(struct bzd_editing *to, const struct bzd_editing *from,
+                             const struct bzd_move *move) {
     enum { SAVED_BYTES_MIN = 768 };
     const struct bzd_core *core = to->core;
     if (move->put.element.size < from->subject.txn_key->key.size + SAVED_BYTES_MIN ||

@@ -44,7 +44,7 @@ struct bzd_editing {
     uint32_t expired_fields; /**< the expired fields that the edits have overwritten or dropped */
     struct bzd_puts *puts;   /**< NULL except during bzd_put_in_place() */
     uint64_t reversed_bytes; /**< the size of the edits that would undo this call */
-    size_t shown_count;      /**< the fields that a change of expiries has passed to its callback so far */
+    size_t callback_count;   /**< the fields that a change of expiries has passed to its callback so far */
     unsigned piggyback_count;
     struct bzd_edit piggybacks[BZD_PIGGYBACKS_MAX];
     blitzdb_outcome outcome;

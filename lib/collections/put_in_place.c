@@ -22,7 +22,7 @@ enum { IF_UNDONE = 1, IF_FINISHED = 2 };
 struct put {
     /**
      * If the field has or gets an expiry, the size is SIZE_MAX, which matches no name. A repeat of the name
-     * then gets BUSY, because it would decide by an expiry that a pending put has yet to change.
+     * then gets BUSY, because its conditions would be checked against an outdated expiry.
      */
     struct bzd_slice name;
     uint32_t hash;
@@ -126,6 +126,10 @@ static uint16_t *slot_of(const struct bzd_puts *puts, uint32_t hash) {
     while (puts->slots[at] != 0 && puts->all[puts->slots[at] - 1].hash != hash)
         at = (at > 0 ? at : puts->slot_count) - 1;
     return &puts->slots[at];
+}
+
+bool bzd_put_is_pending(const struct bzd_editing *editing, const struct bzd_found *found) {
+    return editing->puts != NULL && *slot_of(editing->puts, found->hash) != 0;
 }
 
 /**
@@ -282,16 +286,14 @@ static blitzdb_status run_puts(struct bzd_editing *editing, const struct bzd_req
     editing->puts = &puts;
     blitzdb_status status = run(editing, request);
     editing->puts = NULL;
-    if (puts.count == 0)
-        return status;
-    if (status == BLITZDB_OK && !puts.has_record)
+    if (status == BLITZDB_OK && puts.count > 0 && !puts.has_record)
         status = bzd_editing_begin_in_place(editing, &puts.record);
     end_puts(editing, &puts, status != BLITZDB_OK);
     if (status == BLITZDB_OK)
         editing->ways += 4 * puts.count; /* Changing a score may copy up to four paths. */
     else
         editing->edits.size = editing->outcome.added = editing->outcome.updated = editing->expired_fields = 0;
-    return bzd_editing_end_in_place(editing, &puts.record, status);
+    return puts.count > 0 ? bzd_editing_end_in_place(editing, &puts.record, status) : status;
 }
 
 blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const struct bzd_request *request,

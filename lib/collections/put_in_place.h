@@ -27,6 +27,9 @@ blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const struct bzd_re
 blitzdb_status bzd_put_reversibly(struct bzd_editing *editing, const struct bzd_edit *edit,
                                   struct bzd_found *found, bool is_last);
 
+/** Returns true if bzd_put_in_place() has postponed an edit of a name with the same hash as `found`. */
+bool bzd_put_is_pending(const struct bzd_editing *editing, const struct bzd_found *found);
+
 /** Applies a PUT or an EXPIRE like bzd_editing_apply(), but may also be called during bzd_put_in_place(). */
 static inline blitzdb_status bzd_apply_put(struct bzd_editing *editing, const struct bzd_edit *edit,
                                            struct bzd_found *found, bool is_last) {

@@ -35,7 +35,7 @@ static void remove_found(struct bzd_editing *editing, const struct bzd_edit *edi
         found->is_there && value->type->apply(value->trees, edit, found) == BLITZDB_OK;
 }
 
-/** Checks and logs each name first, and then searches for it again to show and remove it. */
+/** Checks and logs each name first, and then searches for it again to remove it. */
 static blitzdb_status check_and_remove(struct bzd_editing *editing, const struct bzd_request *request) {
     const blitzdb_element *names = request->elements;
     const size_t count = request->count;
@@ -126,5 +126,7 @@ blitzdb_status bzd_remove_in_place(struct bzd_editing *editing, const struct bzd
         editing->edits.size = 0;
     if (status != BLITZDB_NOT_FOUND)
         return status;
-    return request->results.see != NULL ? BLITZDB_BUSY : BLITZDB_OK; /* The caller shows the absent names. */
+    for (size_t i = 0; request->results.see != NULL && i < request->count; i++)
+        (void)request->results.see(request->results.user, NULL);
+    return BLITZDB_OK;
 }

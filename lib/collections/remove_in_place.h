@@ -11,9 +11,10 @@
 #include "collections/request.h"
 
 /**
- * Removes the elements that a request names, as the only edits of a call. If the request has a `see`, it
- * receives each element before its removal, or NULL. This returns BUSY if the caller has to remove them from
- * a copy instead. Unless it returns OK, it has changed and shown nothing.
+ * Removes the elements that a request names, as the only edits of a call. The request's callback, if it has
+ * one, receives each element before its removal, or NULL for an absent name. This returns BUSY if the caller
+ * has to remove the elements from a copy instead. Unless it returns OK, no element has changed, and the
+ * callback was not called.
  */
 blitzdb_status bzd_remove_in_place(struct bzd_editing *editing, const struct bzd_request *request);
 

@@ -16,7 +16,7 @@
 struct bzd_results {
     blitzdb_outcome *outcome;
     void *sum;              /**< receives the 8 bytes of the editing's `sum` */
-    blitzdb_element_fn see; /**< is called for each element that was taken */
+    blitzdb_element_fn see; /**< is called for each element that was taken or asked for */
     void *user;             /**< an argument for `see` or for `run` */
 };
 

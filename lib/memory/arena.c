@@ -311,7 +311,7 @@ bool bzd_arena_alloc_in_run(struct bzd_arena *arena, size_t size, bzd_ref *ref_o
     return is_allocated;
 }
 
-__attribute__((cold)) blitzdb_status bzd_arena_lend(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
+blitzdb_status bzd_arena_lend(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     BZD_ASSERT(size >= BZD_LEND_MIN && size <= BZD_LEND_MAX && (size & (size - 1)) == 0);
     unsigned span;
     bzd_arena_lock(arena);

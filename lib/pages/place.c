@@ -255,8 +255,7 @@ static __attribute__((noinline)) void enter_page_of(struct bzd_place *place, con
         node = enter_child(place, node, last_before(place->heap, node, bound));
 }
 
-__attribute__((cold)) bool bzd_place_at_blob(struct bzd_place *place, const struct bzd_tree *tree,
-                                             const struct bzd_bound *bound) {
+bool bzd_place_at_blob(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
     bzd_prefetch(bound->bytes.data);
     enter_page_of(place, tree, bound);
     const uint8_t *sizes = bzd_page_sizes(place->page), *body = place->body;

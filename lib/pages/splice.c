@@ -1,6 +1,8 @@
 #include "pages/splice.h"
 
-/** A page consists of the tags, the sizes and the bodies of its items. Its gap is copied with the last sizes.
+/**
+ * A page consists of the tags, the sizes and the bodies of its items. The gap of the old page is kept,
+ * because it lies in the range of bytes from the sizes after the new items to the bodies before them.
  */
 enum { SECTIONS = 3 };
 

@@ -128,15 +128,20 @@ static blitzdb_status prepare_at_rank(struct bzd_tracked_key *tracked, const str
     return bzd_tracked_key_prepare_edit(tracked, value, &(struct bzd_edit){.kind = kind, .rank = rank}, NULL);
 }
 
+bool bzd_tracked_key_prefers_copy(const struct bzd_tracked_key *tracked, const struct bzd_value *value,
+                                  size_t bytes_min) {
+    enum { EDIT_TO_COPY_COST_RATIO = 64 };
+    return tracked->edits.size > bytes_min && !tracked->has_other &&
+           tracked->edits.size > bzd_value_bytes(value) / EDIT_TO_COPY_COST_RATIO;
+}
+
 blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,
                                     const struct bzd_edit *edit, struct bzd_found *found) {
-    /* After many edits, copying each page once costs less than recording more reverse edits and applying them
-     * at a pause. Saving the key shares its pages, so the next edit must allocate. That is allowed for a PUT,
-     * but not for a removal, which may be the second half of a move between keys and must not fail. */
-    enum { EDIT_BYTES_MIN = 512, EDIT_TO_COPY_COST_RATIO = 64 };
+    /* Saving the key shares its pages, so the next edit must allocate. That is allowed for a PUT, but not for
+     * a removal, which may be the second half of a move between keys and must not fail. */
+    enum { EDIT_BYTES_MIN = 512 };
     const size_t offset = tracked->edits.size;
-    if (offset > EDIT_BYTES_MIN && edit->kind == BZD_EDIT_PUT && !tracked->has_other &&
-        offset > bzd_value_bytes(value) / EDIT_TO_COPY_COST_RATIO)
+    if (edit->kind == BZD_EDIT_PUT && bzd_tracked_key_prefers_copy(tracked, value, EDIT_BYTES_MIN))
         (void)bzd_tracked_key_save(tracked);
     /* A longer CUT is recorded as if it removed one element at a time, beginning with the last. */
     blitzdb_status status = BLITZDB_OK;

@@ -73,6 +73,12 @@ blitzdb_status bzd_tracked_key_build_other(struct bzd_tracked_key *tracked, bool
 blitzdb_status bzd_tracked_key_prepare_edit(struct bzd_tracked_key *tracked, const struct bzd_value *value,
                                             const struct bzd_edit *edit, const struct bzd_found *found);
 /**
+ * Returns true if the key has so many reverse edits that copying each page once costs less than recording
+ * more of them and applying them at a pause. Up to `bytes_min` bytes of edits are always accepted.
+ */
+bool bzd_tracked_key_prefers_copy(const struct bzd_tracked_key *tracked, const struct bzd_value *value,
+                                  size_t bytes_min);
+/**
  * Makes an atomic edit of the collection in the table, as its type's `apply` does, and records its reverse.
  */
 blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,

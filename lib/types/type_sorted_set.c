@@ -274,7 +274,7 @@ static blitzdb_status cut(struct bzd_tree *trees, uint64_t rank, uint64_t count)
     return status == BLITZDB_OK ? bzd_tree_cut(&trees[MEMBERS], rank, count) : status;
 }
 
-bool bzd_sorted_set_can_cut_names(const struct bzd_tree *trees, uint64_t count) {
+bool bzd_sorted_set_can_cut_in_place(const struct bzd_tree *trees, uint64_t count) {
     return trees[NAME_INDEX].root == 0 || bzd_name_index_can_cut_in_place(trees, count);
 }
 

@@ -37,6 +37,6 @@ bool bzd_sorted_set_has_item(const struct bzd_tree *trees, const blitzdb_element
 void bzd_sorted_set_end_change(struct bzd_tree *trees, const struct bzd_score_change *change, bool is_undone);
 
 /** Returns true if a CUT of this many members certainly needs no allocation for the name index. */
-bool bzd_sorted_set_can_cut_names(const struct bzd_tree *trees, uint64_t count);
+bool bzd_sorted_set_can_cut_in_place(const struct bzd_tree *trees, uint64_t count);
 
 #endif

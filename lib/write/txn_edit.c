@@ -6,6 +6,13 @@ static blitzdb_status find_tracked(const struct bzd_txn *txn, const struct bzd_t
     return bzd_optimistic_find(txn->db->section, &spot, txn_key->key, tracked_out);
 }
 
+bool bzd_txn_prefers_copy(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
+                          const struct bzd_value *value, size_t bytes_min) {
+    struct bzd_tracked_key *tracked;
+    return find_tracked(txn, txn_key, &tracked) != BLITZDB_OK ||
+           bzd_tracked_key_prefers_copy(tracked, value, bytes_min);
+}
+
 blitzdb_status bzd_txn_prepare_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
                                     const struct bzd_value *value, const struct bzd_edit *edit,
                                     const struct bzd_found *found) {

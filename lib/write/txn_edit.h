@@ -13,6 +13,9 @@ static inline bool bzd_txn_needs_reverse(const struct bzd_txn *txn, const struct
     return txn != NULL && bzd_is_optimistic(txn->db) && txn_key->staged == 0;
 }
 
+/** Works like bzd_tracked_key_prefers_copy(), for a key that is about to get a reverse edit. */
+bool bzd_txn_prefers_copy(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
+                          const struct bzd_value *value, size_t bytes_min);
 /**
  * Records how to roll back an edit of a named element, if that is needed. The caller may then make the edit
  * in place. It may return NO_MEMORY.

@@ -90,3 +90,13 @@ Test(get_and_change, shows_a_repeated_field_without_the_expiry_that_was_removed)
 
     cr_assert_str_eq(get("a b"), "a=1 b=2");
 }
+
+/* With one of these sizes, the expiry moves the field into a blob, and that edit is postponed. */
+Test(get_and_change, shows_a_repeated_field_with_its_new_expiry_at_any_size) {
+    static const char value[BZD_BLOB_MARK];
+    for (size_t size = 230; size < sizeof value; size++) {
+        OK(blitzdb_hash_set(db, T("k"), T("x"), value, size));
+
+        cr_assert_str_eq(get_and_expire("x x", HOUR_MS, BLITZDB_EXPIRE_FROM_NOW), "x= x=*", "size %zu", size);
+    }
+}

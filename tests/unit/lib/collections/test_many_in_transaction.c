@@ -53,15 +53,20 @@ static void fill_both(uint32_t type, unsigned count) {
     fill("model", type, 0, count, 0);
 }
 
+static blitzdb *begin(blitzdb_section **section_out) {
+    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    blitzdb *inside;
+    OK(blitzdb_section_begin_optimistic(db, &options, section_out));
+    OK(blitzdb_section_add_keys(*section_out, &(blitzdb_key){T("k"), 0}, 1));
+    OK(blitzdb_section_handle(*section_out, 0, &inside));
+    return inside;
+}
+
 /** Returns true if the call has kept the root of the collection, which copy-on-write would have replaced. */
 static bool run_in_transaction(call_fn *call, uint32_t type, unsigned failing_allocation) {
-    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
     const bzd_ref root = value_of("k").trees->root;
     blitzdb_section *section;
-    blitzdb *inside;
-    OK(blitzdb_section_begin_optimistic(db, &options, &section));
-    OK(blitzdb_section_add_keys(section, &(blitzdb_key){T("k"), 0}, 1));
-    OK(blitzdb_section_handle(section, 0, &inside));
+    blitzdb *inside = begin(&section);
     changed_count = 0;
     if (failing_allocation > 0)
         mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = failing_allocation});
@@ -164,4 +169,43 @@ Test(many_in_transaction, a_pop_from_shared_pages_is_atomic) {
     OK(status);
     refused_block = 0;
     bzd_value_release(&copy);
+}
+
+/* Otherwise a pause would take as long as all earlier calls of the transaction. */
+static void expect_copy_after_many_calls(call_fn *pop, uint32_t type) {
+    enum { CALLS = 30 };
+    blitzdb_section *section;
+    fill_both(type, 2 * LENGTH);
+    const bzd_ref root = value_of("k").trees->root;
+    blitzdb *inside = begin(&section);
+
+    for (unsigned i = 0; i < CALLS; i++, changed_count = 0)
+        OK(pop(inside));
+
+    cr_assert_neq(value_of("k").trees->root, root);
+    OK(blitzdb_section_pause(section));
+    expect_same("k", "model");
+    OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+    cr_assert_eq(length(db, "k"), 2 * LENGTH - CALLS * COUNT);
+}
+
+Test(many_in_transaction, further_pops_from_a_set_add_no_undo_edits) {
+    expect_copy_after_many_calls(pop_from_set, SET);
+}
+
+Test(many_in_transaction, further_pops_from_a_sorted_set_add_no_undo_edits) {
+    expect_copy_after_many_calls(pop_from_sorted_set, SORTED);
+}
+
+/* The first member alone exceeds the limit for undo edits, so the attempt in place ends before any edit. */
+Test(many_in_transaction, a_huge_first_member_is_counted_once) {
+    static const char huge[40000];
+    const blitzdb_element members[] = {{.data = huge, sizeof huge}, {.data = T("other")}};
+    blitzdb_section *section;
+    fill("k", SET, 0, LENGTH, 0);
+
+    OK(blitzdb_collection_add(begin(&section), T("k"), SET, 2, members, 0, &outcome));
+
+    OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+    cr_assert_eq(outcome.added, 2);
 }
