@@ -32,6 +32,8 @@ local function release(lib, views, which)
     end
   end
 end
+-- If LuaJIT 2.1.0-beta3 has compiled this loop, it can spin forever when a finalizer runs it.
+jit.off(release)
 
 local function check_usable(self)
   local core = self.core
