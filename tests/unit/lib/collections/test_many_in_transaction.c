@@ -175,7 +175,7 @@ Test(many_in_transaction, a_pop_from_shared_pages_is_atomic) {
 static void expect_copy_after_many_calls(call_fn *pop, uint32_t type) {
     enum { CALLS = 30 };
     blitzdb_section *section;
-    fill_both(type, 2 * LENGTH);
+    fill_both(type, 5 * LENGTH);
     const bzd_ref root = value_of("k").trees->root;
     blitzdb *inside = begin(&section);
 
@@ -186,7 +186,7 @@ static void expect_copy_after_many_calls(call_fn *pop, uint32_t type) {
     OK(blitzdb_section_pause(section));
     expect_same("k", "model");
     OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
-    cr_assert_eq(length(db, "k"), 2 * LENGTH - CALLS * COUNT);
+    cr_assert_eq(length(db, "k"), 5 * LENGTH - CALLS * COUNT);
 }
 
 Test(many_in_transaction, further_pops_from_a_set_add_no_undo_edits) {
