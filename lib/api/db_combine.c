@@ -251,7 +251,9 @@ static bool is_close_to(const struct combining *job, const struct source *base) 
     uint64_t others = 0;
     for (const struct source *source = job->sources; source < job->sources + job->count; source++)
         others += source != base ? bzd_value_count(source->value) : 0;
-    if (removes && count <= others + BZD_INTSET_MAX)
+    /* An intset that outgrows its page would be converted member by member. */
+    if (removes ? count <= others + BZD_INTSET_MAX
+                : bzd_tree_is_intset(base->value->trees) && count + others > BZD_INTSET_MAX)
         return false;
     return others * (removes || has_scores(job->result) ? LOADS_FOR_EDIT : 1) <= count &&
            count - (removes ? others : 0) > job->members.heap->set_limit.length_max &&
