@@ -186,11 +186,12 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_pinned(blitzdb *db, con
  * has received for a whole string. A string of up to about 512 KiB counts toward the memory limit until it is
  * unpinned, even if its key has changed.
  *
- * @param[in] db the handle through which the view was made; not that of a section or a transaction.
+ * @param[in] db the handle through which the view was made; not that of a ::blitzdb_txn.
  * @param[in] entry as the callback has received it. Its `value` stays valid until blitzdb_unpin().
  * @param[out] pinned_out the pin; release it with blitzdb_unpin() before the database is closed.
  * @retval BLITZDB_OK pinned.
- * @retval BLITZDB_CONDITION_FAILED the entry has no string of more than 64 KiB: copy the value instead.
+ * @retval BLITZDB_CONDITION_FAILED the entry has no string of more than 64 KiB, or `db` belongs to an
+ * optimistic transaction: copy the value instead.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.

@@ -2,6 +2,7 @@
 #include "api/db_read.h"
 
 #include "types/compressed.h"
+#include "write/optimistic.h"
 
 /** A key being read: its shard is locked for reading. */
 struct reading {
@@ -216,11 +217,15 @@ blitzdb_status blitzdb_get_pinned(blitzdb *db, const void *key, size_t key_size,
 
 __attribute__((cold)) blitzdb_status blitzdb_view_pin(blitzdb *db, const blitzdb_view_entry *entry,
                                                       blitzdb_pinned **pinned_out) {
-    blitzdb_status status = entry != NULL && pinned_out != NULL ? bzd_enter_outside(db) : BLITZDB_INVALID;
+    blitzdb_status status = entry != NULL && pinned_out != NULL ? bzd_enter(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
-    /* A larger string is never compressed, so `value` points to the bytes of its blob. */
-    if (entry->type != BLITZDB_TYPE_STRING || entry->value_size <= BZD_COMPRESSED_SIZE_MAX)
+    /*
+     * A larger string is never compressed, so `value` points to the bytes of its blob. The rollback of an
+     * optimistic transaction may restore some of those bytes.
+     */
+    if (entry->type != BLITZDB_TYPE_STRING || entry->value_size <= BZD_COMPRESSED_SIZE_MAX ||
+        bzd_is_optimistic(db))
         return BLITZDB_CONDITION_FAILED;
     blitzdb_pinned *pinned = bzd_alloc(&db->core->env, sizeof *pinned);
     if (pinned == NULL)
@@ -242,7 +247,7 @@ void blitzdb_unpin(blitzdb_pinned *pinned) {
     if (pinned->region != NULL)
         bzd_arena_unpin(pinned->arena, pinned->region);
     else if (pinned->blob != NULL)
-        bzd_string_blob_release(&pinned->core->store.heap, pinned->blob);
+        bzd_string_blob_recycle(&pinned->core->store.heap, pinned->blob);
     bzd_free(&pinned->core->env, pinned);
 }
 

@@ -6,5 +6,6 @@ target_sources(
             arena_drain.c
             arena_evacuate.c
             arena_cache.c
+            arena_large.c
             arena.c
             arena_check.c)

@@ -8,12 +8,7 @@
 #include "memory/poison.h"
 #include "os/mapping.h"
 
-enum {
-    SMALL_MAX = BZD_CLASS_SIZE_MAX, /* above, a block is a run of its own */
-    /* Above, a block is a region of its own. Four such runs fit into a region, so that at most a fifth of one
-     * is lost to blocks that do not fit any more. */
-    RUN_MAX = BZD_REGION_SIZE / 4,
-};
+enum { SMALL_MAX = BZD_CLASS_SIZE_MAX }; /* above, a block is a run of its own */
 
 static unsigned spans_for(size_t size) {
     return (unsigned)((size + BZD_SPAN_SIZE - 1) / BZD_SPAN_SIZE);
@@ -22,7 +17,7 @@ static unsigned spans_for(size_t size) {
 size_t bzd_arena_block_size(size_t size) {
     if (size <= SMALL_MAX)
         return bzd_class_round_up(size);
-    if (size <= RUN_MAX) /* the pages behind are not touched */
+    if (size <= BZD_RUN_SIZE_MAX) /* the pages behind are not touched */
         return (size + BZD_PAGE_SIZE - 1) & ~(size_t)(BZD_PAGE_SIZE - 1);
     return bzd_region_large_size(size);
 }
@@ -222,7 +217,7 @@ static void free_small(struct bzd_arena *arena, struct bzd_region *region, struc
     bzd_run_link(arena, region, run);
 }
 
-/* -- Blocks that are a run or a region -------------------------------------------------------------- */
+/* -- Blocks that are a run -------------------------------------------------------------------------- */
 
 static __attribute__((cold)) blitzdb_status alloc_run(struct bzd_arena *arena, size_t size,
                                                       bzd_ref *ref_out) {
@@ -239,15 +234,6 @@ static __attribute__((cold)) blitzdb_status alloc_run(struct bzd_arena *arena, s
     bzd_poison(region, bzd_span_unit(span), (size_t)spans_for(size) * BZD_SPAN_SIZE);
     bzd_unpoison(region, bzd_span_unit(span), bzd_arena_block_size(size));
     *ref_out = make_ref(region, bzd_span_unit(span));
-    return BLITZDB_OK;
-}
-
-static blitzdb_status alloc_large(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
-    struct bzd_region *region = bzd_region_create_large(arena, size);
-    if (region == NULL)
-        return BLITZDB_NO_MEMORY;
-    bzd_arena_count(&arena->used_bytes, region->size);
-    *ref_out = make_ref(region, 0);
     return BLITZDB_OK;
 }
 
@@ -272,9 +258,9 @@ __attribute__((cold)) void bzd_arena_deinit(struct bzd_arena *arena) {
 static blitzdb_status alloc_any(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     if (size <= SMALL_MAX)
         return bzd_arena_alloc_locked(arena, size, ref_out);
-    if (size <= RUN_MAX)
+    if (size <= BZD_RUN_SIZE_MAX)
         return alloc_run(arena, size, ref_out);
-    return alloc_large(arena, size, ref_out);
+    return bzd_arena_alloc_large(arena, size, ref_out);
 }
 
 /** Returns true if blocks of this size go through the caches now. */
@@ -427,7 +413,7 @@ __attribute__((cold)) bool bzd_arena_should_move(struct bzd_arena *arena, bzd_re
     if (atomic_load_explicit(&arena->is_evacuating, memory_order_relaxed))
         return bzd_arena_is_evacuated(arena, ref);
     bool is_drained = bzd_arena_drain(arena) != 0;
-    if (size > RUN_MAX || (!is_drained && (size > SMALL_MAX || !bzd_arena_needs_defrag(arena))))
+    if (size > BZD_RUN_SIZE_MAX || (!is_drained && (size > SMALL_MAX || !bzd_arena_needs_defrag(arena))))
         return false;
     bzd_arena_lock(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
@@ -471,31 +457,6 @@ void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     bzd_arena_lock(arena);
     bzd_arena_free_locked(arena, ref, size);
     bzd_arena_unlock(arena);
-}
-
-struct bzd_region *bzd_arena_pin(struct bzd_arena *arena, bzd_ref ref, size_t size) {
-    if (size <= RUN_MAX)
-        return NULL;
-    bzd_arena_lock(arena);
-    struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
-    region->pin_count++;
-    bzd_arena_unlock(arena);
-    return region;
-}
-
-void bzd_arena_unpin(struct bzd_arena *arena, struct bzd_region *region) {
-    bzd_arena_lock(arena);
-    bzd_region_unpin(arena, region);
-    bzd_arena_unlock(arena);
-}
-
-bool bzd_arena_is_pinned(struct bzd_arena *arena, bzd_ref ref, size_t size) {
-    if (size <= RUN_MAX)
-        return false;
-    bzd_arena_lock(arena);
-    bool is_pinned = bzd_region_find(arena, ref_region(ref))->pin_count > 0;
-    bzd_arena_unlock(arena);
-    return is_pinned;
 }
 
 __attribute__((cold)) bzd_ref bzd_arena_ref_end(struct bzd_arena *arena) {

@@ -137,6 +137,16 @@ void bzd_arena_deinit(struct bzd_arena *arena);
 blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
 /** Allocates a block only if a run of its class has room, and returns whether it did. */
 bool bzd_arena_alloc_in_run(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
+/**
+ * Allocates a block with a mapping of its own, in which bzd_arena_grow() can extend it. Returns false if the
+ * block is too small for that, or if there is no memory. The caller then uses bzd_arena_alloc().
+ */
+bool bzd_arena_alloc_growable(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
+/**
+ * Extends a block to `size` bytes without moving it. Returns false if its mapping has no room for that. The
+ * block must not be pinned.
+ */
+bool bzd_arena_grow(struct bzd_arena *arena, bzd_ref ref, size_t size);
 /** Starts to load the cache lines that freeing a block will change. It takes no lock. */
 void bzd_arena_prefetch_free(const struct bzd_arena *arena, bzd_ref ref);
 /** Frees a block; `size` is what was asked for. */

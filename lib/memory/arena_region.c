@@ -127,7 +127,7 @@ static struct bzd_region *map_region(const struct bzd_arena *arena, size_t size,
     struct bzd_region *region = create_header(arena, is_large, is_huge);
     if (region == NULL)
         return NULL;
-    region->size = size;
+    region->size = region->mapped_size = size;
     region->base = arena->env->map(arena->env->user, size, alignment, is_huge ? BLITZDB_MAP_HUGE : 0);
     if (region->base != NULL)
         return region;
@@ -137,7 +137,7 @@ static struct bzd_region *map_region(const struct bzd_arena *arena, size_t size,
 
 static void unmap_region(const struct bzd_arena *arena, struct bzd_region *region) {
     bzd_unpoison(region, 0, (size_t)region->poisoned_spans * BZD_SPAN_SIZE);
-    arena->env->unmap(arena->env->user, region->base, region->size);
+    arena->env->unmap(arena->env->user, region->base, region->mapped_size);
     destroy_header(arena, region);
 }
 
@@ -194,6 +194,20 @@ struct bzd_region *bzd_region_create_large(struct bzd_arena *arena, size_t size)
     struct bzd_region *region = create_region(arena, bzd_region_large_size(size), true);
     if (region != NULL)
         bzd_arena_count(&arena->held_bytes, region->size);
+    return region;
+}
+
+struct bzd_region *bzd_region_create_growable(struct bzd_arena *arena, size_t size) {
+    enum { GROWTH_FACTOR = 4 };
+    if (arena->large_count >= ALIGNED_MAX || size > SIZE_MAX / 2 / GROWTH_FACTOR)
+        return NULL;
+    struct bzd_region *region = create_region(arena, bzd_region_large_size(size) * GROWTH_FACTOR, true);
+    if (region == NULL)
+        return NULL;
+    /* A huge page would make the unused addresses resident. */
+    bzd_mapping_avoid_huge_pages(region->base, region->mapped_size);
+    region->size /= GROWTH_FACTOR;
+    bzd_arena_count(&arena->held_bytes, region->size);
     return region;
 }
 

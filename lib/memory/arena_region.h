@@ -28,6 +28,9 @@ enum {
     BZD_SPAN_PAGES = BZD_SPAN_SIZE / BZD_PAGE_SIZE,
     BZD_SPAN_ID_BITS = BZD_REGION_BITS - BZD_SPAN_BITS,
     BZD_REGION_SIZE = 1 << BZD_REGION_BITS,
+    /* Above, a block is a region of its own. Four such runs fit into a region, so that at most a fifth of one
+     * is lost to blocks that do not fit any more. */
+    BZD_RUN_SIZE_MAX = BZD_REGION_SIZE / 4,
     BZD_IDLE_SHIFT = 5,             /**< Idle pages may be this part (1/32) of the bytes in use. */
     BZD_REGION_INDEX_END = 1 << 21, /**< what fits above the offset in 40 bits */
     /* An arena of so many is worth huge pages, of which the last ones are half empty. */
@@ -57,8 +60,9 @@ struct bzd_run {
 };
 
 struct bzd_region {
-    uint8_t *base; /**< of the mapping */
-    size_t size;   /**< of the mapping */
+    uint8_t *base;      /**< of the mapping */
+    size_t size;        /**< the bytes of the mapping that may be used */
+    size_t mapped_size; /**< It exceeds `size` only if a large block has room to grow. */
     uint32_t index;
     uint32_t previous;   /**< in the list of regions with the same room, 0: none */
     uint32_t next;       /**< the same, or in the list of regions being emptied */
@@ -93,7 +97,14 @@ size_t bzd_region_table_size(unsigned table);
 
 /** Maps a region for one block of `size` bytes; NULL: no memory. The mapping counts as held as a whole. */
 struct bzd_region *bzd_region_create_large(struct bzd_arena *arena, size_t size);
-/** Bytes such a mapping has. */
+/**
+ * Works like bzd_region_create_large(), but maps unused addresses after the block, which do not count as
+ * held. It also returns NULL if the arena has many large blocks already.
+ */
+struct bzd_region *bzd_region_create_growable(struct bzd_arena *arena, size_t size);
+/** Allocates a block that has a region of its own. The mutex is held. */
+blitzdb_status bzd_arena_alloc_large(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
+/** Returns the bytes of the region for a large block. */
 size_t bzd_region_large_size(size_t size);
 /**
  * Removes a region that nobody uses any more. It is unmapped by bzd_arena_unlock(), after its last pin has

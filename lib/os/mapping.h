@@ -24,6 +24,8 @@ void bzd_mapping_destroy(void *memory, size_t size);
  * unchanged.
  */
 void bzd_mapping_discard(void *memory, size_t size);
+/** Asks the system not to use huge pages for a range. It changes no byte. */
+void bzd_mapping_avoid_huge_pages(void *memory, size_t size);
 /**
  * Faults in the pages that lie completely within a range, at half the cost of faulting them in one by one. It
  * changes no byte, and does nothing before Linux 5.14.

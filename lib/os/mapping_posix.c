@@ -125,6 +125,10 @@ void bzd_mapping_discard(void *memory, size_t size) {
     advise_whole_pages(memory, size, MADV_DONTNEED);
 }
 
+void bzd_mapping_avoid_huge_pages(void *memory, size_t size) {
+    advise_whole_pages(memory, size, MADV_NOHUGEPAGE);
+}
+
 void bzd_mapping_prefault(void *memory, size_t size) {
     enum {
         POPULATE_WRITE = 23, /* MADV_POPULATE_WRITE, which older C libraries do not define */

@@ -3,11 +3,14 @@
 #include <blitzdb/types.h>
 
 #include "base/prefetch.h"
+#include "memory/arena_class.h"
 #include "os/mapping.h"
 
 /* One call frees at most this many blocks, plus the blobs of the last page that it frees. */
 enum { BLOCKS_AT_ONCE = 48 };
-enum { LARGE_BLOCK_MIN = 4096, MAPPED_BLOB_MIN = 512 * 1024 + 1, SURPLUS_UNIT = 4096 };
+enum { LARGE_BLOCK_MIN = 4096 };
+/* A blob of this size has no size class, and consists of whole pages. */
+enum { SPARE_BLOB_MIN = BZD_CLASS_SIZE_MAX + 1 };
 /* A smaller block has too few pages to be worth a system call. */
 enum { PREFAULT_MIN = 64 * 1024 };
 
@@ -94,11 +97,11 @@ struct bzd_head *bzd_heap_alloc_blob(struct bzd_heap *heap, unsigned arena, size
                                      bzd_ref *ref_out) {
     const size_t size = sizeof(struct bzd_head) + item_size, block_size = bzd_arena_block_size(size);
     struct bzd_spare spare = {.size = block_size};
-    if (size < MAPPED_BLOB_MIN || !bzd_heap_take_spare(heap, &spare))
+    if (size < SPARE_BLOB_MIN || !bzd_heap_take_spare(heap, &spare, false))
         return bzd_heap_alloc_to_fill(heap, arena, size, size, ref_out);
     *ref_out = spare.ref;
     struct bzd_head *head = bzd_heap_head(heap, spare.ref);
-    *head = (struct bzd_head){.owners = 1, .size = (uint16_t)((spare.size - block_size) / SURPLUS_UNIT)};
+    *head = (struct bzd_head){.owners = 1, .size = (uint16_t)((spare.size - block_size) / BZD_SURPLUS_UNIT)};
     return head;
 }
 
@@ -129,10 +132,8 @@ static void release_blob(struct freeing *freeing, bzd_ref ref, size_t item_size)
     const bzd_ref blob = bzd_alias_blob(&alias->head);
     if (blob != 0)
         release_blob(freeing, blob, alias->blob_item_size);
-    const size_t size = blob != 0
-                            ? sizeof *alias
-                            : sizeof(struct bzd_head) + item_size + (size_t)alias->head.size * SURPLUS_UNIT;
-    if (freeing->keeps_spares && size >= MAPPED_BLOB_MIN)
+    const size_t size = blob != 0 ? sizeof *alias : bzd_blob_size(&alias->head, item_size);
+    if (freeing->keeps_spares && size >= SPARE_BLOB_MIN)
         bzd_heap_keep_spare(freeing->heap,
                             (struct bzd_spare){.ref = ref, .size = bzd_arena_block_size(size)});
     else
@@ -263,16 +264,21 @@ static struct bzd_spare take_out(struct bzd_heap *heap, unsigned index) {
     return spare;
 }
 
-/** Finds the smallest spare that has `size` bytes or up to an eighth more, and takes it if `taken_out` is not
- * NULL. */
-static bool find(struct bzd_heap *heap, size_t size, struct bzd_spare *taken_out) {
+/** Returns true if a reader still uses the string that a spare has held. */
+static bool is_pinned(struct bzd_heap *heap, const struct bzd_spare *spare) {
+    return bzd_arena_is_pinned(&heap->arenas[bzd_heap_arena_of(spare->ref)], bzd_heap_in_arena(spare->ref),
+                               spare->size);
+}
+
+/** Finds the smallest spare that has `size` to `most` bytes, and takes it if `taken_out` is not NULL. */
+static bool find(struct bzd_heap *heap, size_t size, size_t most, struct bzd_spare *taken_out) {
     if (size < SPARE_SIZE_MIN || bzd_heap_spare_bytes(heap) == 0)
         return false;
     unsigned best = BZD_HEAP_SPARES;
-    size_t most = size + size / 8;
     bzd_mutex_acquire(&heap->mutex);
     for (unsigned i = 0; i < heap->spare_count; i++) {
-        if (heap->spares[i].size >= size && heap->spares[i].size <= most) {
+        if (heap->spares[i].size >= size && heap->spares[i].size <= most &&
+            !is_pinned(heap, &heap->spares[i])) {
             most = heap->spares[i].size;
             best = i;
         }
@@ -283,12 +289,13 @@ static bool find(struct bzd_heap *heap, size_t size, struct bzd_spare *taken_out
     return best < BZD_HEAP_SPARES;
 }
 
-bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block) {
-    return find(heap, block->size, block);
+bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block, bool is_growing) {
+    const bool is_generous = is_growing && heap->arenas->scarcity == BZD_UNLIMITED;
+    return find(heap, block->size, block->size + (is_generous ? block->size : block->size / 8), block);
 }
 
 bool bzd_heap_has_spare(struct bzd_heap *heap, size_t size) {
-    return find(heap, size, NULL);
+    return find(heap, size, size + size / 8, NULL);
 }
 
 /** Frees the oldest spare if it has been kept for at least this many rounds, and returns whether it did. */

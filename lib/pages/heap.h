@@ -92,12 +92,20 @@ void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref
 void *bzd_heap_alloc_to_fill(struct bzd_heap *heap, unsigned arena, size_t size, size_t filled,
                              bzd_ref *ref_out);
 /**
- * Allocates a blob with one owner for an item. A blob that is large enough for its own memory mapping may
+ * Allocates a blob with one owner for an item. A blob that is too large for a size class may
  * reuse a slightly larger spare block. `size` in its head then holds the *surplus*, which is the excess size
  * in units of 4 KiB.
  */
 struct bzd_head *bzd_heap_alloc_blob(struct bzd_heap *heap, unsigned arena, size_t item_size,
                                      bzd_ref *ref_out);
+
+enum { BZD_SURPLUS_UNIT = 4096 };
+
+/** Returns the size of a blob's block, including its surplus. */
+static inline size_t bzd_blob_size(const struct bzd_head *blob, size_t item_size) {
+    return sizeof *blob + item_size + (size_t)blob->size * BZD_SURPLUS_UNIT;
+}
+
 /** Frees a block, but not the blocks that it refers to. */
 void bzd_heap_free(struct bzd_heap *heap, bzd_ref ref, size_t size);
 
@@ -127,14 +135,17 @@ void bzd_heap_collect_bytes(struct bzd_heap *heap, uint64_t bytes);
 
 /**
  * Takes a spare that has at least `block->size` bytes and at most an eighth more, and stores it in `block`.
- * Returns false if there is none.
+ * Returns false if there is none. If memory is not limited, a growing value may get twice the size.
  */
-bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block);
+bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block, bool is_growing);
 /** Returns true if bzd_heap_take_spare() would find a spare for a block of `size` bytes. */
 bool bzd_heap_has_spare(struct bzd_heap *heap, size_t size);
 /** Frees the oldest spare. Returns false if there is none. */
 bool bzd_heap_free_oldest_spare(struct bzd_heap *heap);
-/** Keeps a block as a spare. It frees the block instead if it is too small or there is no room for it. */
+/**
+ * Keeps a block as a spare. It frees the block instead if it is too small or there is no room for it. A
+ * pinned block (bzd_arena_pin()) is reused only after its last pin has been released.
+ */
 void bzd_heap_keep_spare(struct bzd_heap *heap, struct bzd_spare block);
 /**
  * Frees all spares or, with `only_old`, those that have been unused for several rounds of maintenance. Each

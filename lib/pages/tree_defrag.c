@@ -32,7 +32,7 @@ static size_t move_alias(struct bzd_heap *heap, uint8_t *stub) {
     const size_t size = bzd_stub_size(stub);
     bzd_ref ref = bzd_alias_blob(&alias->head);
     if (!should_move(heap, bzd_stub_ref(stub), sizeof *alias) &&
-        !should_move(heap, ref, sizeof(struct bzd_head) + alias->blob_item_size))
+        !should_move(heap, ref, bzd_blob_size(bzd_heap_head(heap, ref), alias->blob_item_size)))
         return 0;
     struct bzd_head *blob = bzd_heap_alloc(heap, bzd_heap_arena_of(ref), sizeof *blob + size, &ref);
     if (blob == NULL)
@@ -59,9 +59,7 @@ static size_t move_blobs(const struct bzd_tree *tree, struct bzd_page *page) {
             continue;
         }
         const uintptr_t old_address = (uintptr_t)(bzd_heap_head(heap, ref) + 1);
-        /* A blob with a surplus has its own mapping, and is never moved. */
-        if (bzd_heap_head(heap, ref)->size == 0)
-            bytes += move_block(heap, &ref, sizeof(struct bzd_head) + bzd_stub_size(body));
+        bytes += move_block(heap, &ref, bzd_blob_size(bzd_heap_head(heap, ref), bzd_stub_size(body)));
         if (ref == bzd_stub_ref(body))
             continue;
         (void)bzd_put_u48(body, ref);

@@ -102,8 +102,8 @@ static struct target target_of(struct bzd_shard *shard, uint64_t hash, const str
 static blitzdb_status put_range(struct target target, const struct bzd_entry *entry, struct bzd_patch patch) {
     struct bzd_shard *shard = target.shard;
     bzd_shard_before_edit(shard, target.hash, target.ref);
-    if (entry->blob != NULL && bzd_patch_end(patch) <= entry->blob->capacity &&
-        bzd_string_blob_is_private(shard->home.heap, entry->blob, 1) &&
+    if (entry->blob != NULL && bzd_string_blob_is_private(shard->home.heap, entry->blob, 1) &&
+        bzd_patched_make_room(shard->home.heap, entry->blob, patch) &&
         bzd_patched_write(shard, target.ref, patch)) {
         bzd_shard_note_put(shard, target.hash);
         return BLITZDB_OK;

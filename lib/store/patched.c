@@ -9,6 +9,15 @@ static bool rewrite(struct bzd_shard *shard, bzd_ref ref, struct bzd_patch patch
     return true;
 }
 
+bool bzd_patched_make_room(struct bzd_heap *heap, struct bzd_string_blob *blob, struct bzd_patch patch) {
+    if (bzd_patch_end(patch) <= blob->capacity)
+        return true;
+    /* A copy is cheaper than a gap that is longer than the string, because a new mapping is zeroed already.
+     */
+    return patch.offset / 2 <= blob->size &&
+           bzd_string_blob_grow(heap, blob, bzd_patch_end(patch) + BZD_PATCHED_GROWTH);
+}
+
 bool bzd_patched_write(struct bzd_shard *shard, bzd_ref ref, struct bzd_patch patch) {
     const struct bzd_string_blob *blob = bzd_entry_blob(bzd_arena_at(shard->arena, ref));
     return rewrite(shard, ref, patch, bzd_patched_size(blob->size, patch), false);
@@ -34,11 +43,9 @@ blitzdb_status bzd_patched_make_entry(struct bzd_shard *shard, const struct bzd_
     if (bzd_patched_size(entry->value.size, patch) <= BZD_INLINE_STRING_MAX)
         return make_inline(shard, *entry, patch, ref_out);
     struct bzd_entry patched = *entry;
-    const size_t padded_size = patch.offset > entry->value.size ? patch.offset : entry->value.size;
-    patched.blob = bzd_string_blob_create_padded(shard->home, entry->value, padded_size, capacity);
+    patched.blob = bzd_string_blob_create_patched(shard->home, entry->value, patch, capacity);
     if (patched.blob == NULL)
         return BLITZDB_NO_MEMORY;
-    bzd_string_blob_write(patched.blob, patch);
     patched.value = bzd_string_blob_value(patched.blob);
     blitzdb_status status = bzd_shard_make_entry(shard, &patched, ref_out);
     bzd_string_blob_release(shard->home.heap, patched.blob);

@@ -20,6 +20,11 @@ static inline size_t bzd_patched_capacity(size_t old_size, size_t size) {
     return old_size > 0 && size > old_size && size > BZD_INLINE_STRING_MAX ? size + spare : size;
 }
 
+/** The spare room that a blob gets when it grows in place. */
+enum { BZD_PATCHED_GROWTH = 128 * 1024 };
+
+/** Returns true if a private blob has the capacity for a patch, or has grown in place to get it. */
+bool bzd_patched_make_room(struct bzd_heap *heap, struct bzd_string_blob *blob, struct bzd_patch patch);
 /**
  * Patches a large string in place. The entry must be in the table, and its blob must be unshared and large
  * enough. Returns false and does nothing if a secondary index still needs the old bytes.

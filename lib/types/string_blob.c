@@ -3,6 +3,7 @@
 #include "base/alloc.h"
 #include "base/invariant.h"
 #include "memory/arena_region.h"
+#include "os/mapping.h"
 
 void bzd_patch_write(uint8_t *string, size_t size, struct bzd_patch patch) {
     if (patch.offset > size)
@@ -18,6 +19,21 @@ static struct bzd_arena *arena_of(struct bzd_heap *heap, const struct bzd_string
     return &heap->arenas[bzd_heap_arena_of(ref_of(blob))];
 }
 
+/** Allocates new memory for a blob, whose first `written` bytes are about to be written. */
+static bool allocate_block(struct bzd_home home, struct bzd_spare *block, size_t written, bool is_growing) {
+    if (is_growing) {
+        /* Each copy of a growing string leaves a spare block, so their total size is limited here. */
+        if (bzd_heap_spare_bytes(home.heap) > 4 * block->size)
+            (void)bzd_heap_free_oldest_spare(home.heap);
+        if (bzd_arena_alloc_growable(&home.heap->arenas[home.arena], block->size, &block->ref)) {
+            block->ref |= (bzd_ref)home.arena << BZD_HEAP_ARENA_SHIFT;
+            bzd_mapping_prefault(bzd_heap_at(home.heap, block->ref), written);
+            return true;
+        }
+    }
+    return bzd_heap_alloc_to_fill(home.heap, home.arena, block->size, written, &block->ref) != NULL;
+}
+
 /** Allocates a blob of `size` undefined bytes, of which the caller is about to write the first `written`. */
 static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, size_t size, size_t capacity,
                                         bool *is_spare_out) {
@@ -25,13 +41,8 @@ static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, si
     struct bzd_spare block = {.size = bzd_arena_block_size(sizeof *blob + capacity)};
     BZD_ASSERT(written <= size);
     BZD_ASSERT(size <= capacity);
-    *is_spare_out = bzd_heap_take_spare(home.heap, &block);
-    /* Each reallocation of a growing string leaves a spare block, so free the oldest spare to keep their
-     * number down. */
-    if (!*is_spare_out && capacity > size)
-        (void)bzd_heap_free_oldest_spare(home.heap);
-    if (!*is_spare_out &&
-        bzd_heap_alloc_to_fill(home.heap, home.arena, block.size, written, &block.ref) == NULL)
+    *is_spare_out = bzd_heap_take_spare(home.heap, &block, capacity > size);
+    if (!*is_spare_out && !allocate_block(home, &block, written, capacity > size))
         return NULL;
     blob = bzd_heap_at(home.heap, block.ref);
     blob->head = (struct bzd_head){.owners = 1};
@@ -47,23 +58,34 @@ struct bzd_string_blob *bzd_string_blob_create_unfilled(struct bzd_home home, si
     return allocate(home, size < BZD_REGION_SIZE ? size : BZD_REGION_SIZE, size, size, &is_spare);
 }
 
-struct bzd_string_blob *bzd_string_blob_create_padded(struct bzd_home home, struct bzd_slice value,
-                                                      size_t size, size_t capacity) {
+struct bzd_string_blob *bzd_string_blob_create_patched(struct bzd_home home, struct bzd_slice value,
+                                                       struct bzd_patch patch, size_t capacity) {
+    const size_t size = bzd_patched_size(value.size, patch);
+    const bool has_gap = patch.offset > value.size;
     bool is_spare;
-    struct bzd_string_blob *blob = allocate(home, value.size, size, capacity, &is_spare);
+    struct bzd_string_blob *blob = allocate(home, has_gap ? value.size : size, size, capacity, &is_spare);
     if (blob == NULL)
         return NULL;
     if (value.size > 0)
         memcpy(blob->bytes, value.data, value.size);
     /* A new mapping is already zeroed. Touching all its pages would hold the caller's lock for too long. */
-    if (is_spare || bzd_string_blob_bytes(blob) <= BZD_REGION_SIZE)
-        memset(blob->bytes + value.size, 0, size - value.size);
+    const bool is_zeroed = !is_spare && bzd_string_blob_bytes(blob) > BZD_REGION_SIZE;
+    bzd_patch_write(blob->bytes, is_zeroed ? size : value.size, patch);
     return blob;
 }
 
 struct bzd_string_blob *bzd_string_blob_create(struct bzd_home home, struct bzd_slice value,
                                                size_t capacity) {
-    return bzd_string_blob_create_padded(home, value, value.size, capacity);
+    return bzd_string_blob_create_patched(home, value, (struct bzd_patch){.bytes.data = ""}, capacity);
+}
+
+bool bzd_string_blob_grow(struct bzd_heap *heap, struct bzd_string_blob *blob, size_t capacity) {
+    const size_t old_size = bzd_string_blob_bytes(blob), size = bzd_arena_block_size(sizeof *blob + capacity);
+    if (!bzd_arena_grow(arena_of(heap, blob), bzd_heap_in_arena(ref_of(blob)), size))
+        return false;
+    bzd_mapping_prefault((uint8_t *)blob + old_size, size - old_size);
+    blob->capacity = (uint32_t)(size - sizeof *blob);
+    return true;
 }
 
 void bzd_string_blob_release(struct bzd_heap *heap, struct bzd_string_blob *blob) {
@@ -72,11 +94,9 @@ void bzd_string_blob_release(struct bzd_heap *heap, struct bzd_string_blob *blob
 }
 
 void bzd_string_blob_recycle(struct bzd_heap *heap, struct bzd_string_blob *blob) {
-    if (bzd_string_blob_is_private(heap, blob, 1))
+    if (atomic_fetch_sub_explicit(&blob->head.owners, 1, memory_order_acq_rel) == 1)
         bzd_heap_keep_spare(heap,
                             (struct bzd_spare){.ref = ref_of(blob), .size = bzd_string_blob_bytes(blob)});
-    else
-        bzd_string_blob_release(heap, blob);
 }
 
 bool bzd_string_blob_is_private(struct bzd_heap *heap, const struct bzd_string_blob *blob, unsigned owners) {

@@ -48,9 +48,9 @@ void bzd_patch_write(uint8_t *string, size_t size, struct bzd_patch patch);
 
 /** Makes a blob with one owner that holds a copy of `value`. Returns NULL if there is no memory. */
 struct bzd_string_blob *bzd_string_blob_create(struct bzd_home home, struct bzd_slice value, size_t capacity);
-/** Works like bzd_string_blob_create(), but extends the value with zeros to `size` bytes. */
-struct bzd_string_blob *bzd_string_blob_create_padded(struct bzd_home home, struct bzd_slice value,
-                                                      size_t size, size_t capacity);
+/** Works like bzd_string_blob_create(), but applies a patch to the copy. */
+struct bzd_string_blob *bzd_string_blob_create_patched(struct bzd_home home, struct bzd_slice value,
+                                                       struct bzd_patch patch, size_t capacity);
 /** Makes a blob of `size` undefined bytes, which the caller fills. Returns NULL if there is no memory. */
 struct bzd_string_blob *bzd_string_blob_create_unfilled(struct bzd_home home, size_t size);
 
@@ -76,6 +76,11 @@ static inline size_t bzd_string_blob_bytes(const struct bzd_string_blob *blob) {
  * references that the caller accounts for, and no reader has pinned it.
  */
 bool bzd_string_blob_is_private(struct bzd_heap *heap, const struct bzd_string_blob *blob, unsigned owners);
+/**
+ * Raises the capacity of a private blob without moving it, and returns whether that was possible. It is
+ * possible only for a blob of over 512 KiB that was created with more capacity than bytes.
+ */
+bool bzd_string_blob_grow(struct bzd_heap *heap, struct bzd_string_blob *blob, size_t capacity);
 /** Patches a private blob that has the capacity for it. */
 void bzd_string_blob_write(struct bzd_string_blob *blob, struct bzd_patch patch);
 

@@ -1,7 +1,8 @@
 /*
  * A partial write copies the whole string once in these cases:
  *
- * - The string outgrows its allocation. The new allocation has 25 % spare room, and less above 1 MiB.
+ * - The string outgrows its allocation. The new allocation has 25 % spare room, and less above 1 MiB. Above
+ *   512 KiB it can also grow in place, to four times its size.
  * - The string is pinned, or is shared with a copy, a running query or a running snapshot.
  * - A transaction has renamed the string, and still holds it under the old name for a rollback.
  * - The write changes a unique field of an indexed struct.
@@ -52,10 +53,14 @@ static blitzdb_status find_owners(struct bzd_txn *txn, const struct bzd_txn_key 
     return BLITZDB_OK;
 }
 
-static bool fits_in_place(const struct bzd_txn_key *txn_key, const struct owners *owners,
-                          struct bzd_patch patch) {
-    return owners->are_all && bzd_patch_end(patch) <= txn_key->now.blob->capacity &&
-           (owners->tracked == NULL || owners->tracked->undo_cost <= txn_key->now.blob->size);
+/** Returns true if the blob can be patched in place. It extends the blob if that is needed and possible. */
+static bool make_room_in_place(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
+                               const struct owners *owners, struct bzd_patch patch) {
+    struct bzd_string_blob *blob = txn_key->now.blob;
+    const size_t end = bzd_patch_end(patch);
+    return owners->are_all && (owners->tracked == NULL || owners->tracked->undo_cost <= blob->size) &&
+           (end <= blob->capacity || bzd_patch_has_room(txn, end + BZD_PATCHED_GROWTH, blob->capacity)) &&
+           bzd_patched_make_room(txn_key->shard->home.heap, blob, patch);
 }
 
 /**
@@ -130,8 +135,8 @@ static blitzdb_status write_patch(struct bzd_txn *txn, struct bzd_txn_key *txn_k
     blitzdb_status status = txn_key->present ? find_owners(txn, txn_key, &owners) : BLITZDB_OK;
     if (status != BLITZDB_OK)
         return status;
-    status =
-        fits_in_place(txn_key, &owners, patch) ? write_in_place(txn, txn_key, &owners, patch) : BLITZDB_BUSY;
+    status = make_room_in_place(txn, txn_key, &owners, patch) ? write_in_place(txn, txn_key, &owners, patch)
+                                                              : BLITZDB_BUSY;
     return status == BLITZDB_BUSY ? write_to_copy(txn, txn_key, &owners, patch) : status;
 }
 
@@ -162,7 +167,7 @@ static blitzdb_status reserve_range(struct bzd_txn *txn, struct bzd_txn_key *txn
     if (status == BLITZDB_OK && txn_key->change == BZD_CHANGE_SET)
         status = bzd_txn_record_set(txn, txn_key);
     return status == BLITZDB_OK
-               ? bzd_buffer_reserve(&txn->records, bzd_record_size(record) + bzd_record_range_size_max(patch))
+               ? bzd_txn_reserve_bytes(txn, bzd_record_size(record) + bzd_record_range_size_max(patch))
                : status;
 }
 

@@ -86,8 +86,7 @@ static inline void release(struct bzd_txn *txn) {
     unlock(txn);
     if (txn->held_guard != NULL)
         txn->held_guard->release(txn->held_guard);
-    if (txn->records.data != NULL && txn->records.data != txn->short_records)
-        bzd_buffer_deinit(&txn->records);
+    bzd_buffer_free_beyond(&txn->records, txn->records_room);
 }
 
 /** Fills in the state of a transaction key from the entry that the lookup has found. */
@@ -154,7 +153,8 @@ blitzdb_status bzd_txn_init(struct bzd_txn *txn, const blitzdb *db, struct bzd_t
     txn->has_undo = false;
     txn->now_ms = 0;
     txn->log_position = 0;
-    txn->records = (struct bzd_buffer){.env = &core->env};
+    txn->records = (struct bzd_buffer){
+        .env = &core->env, .data = txn->records_room, .capacity = sizeof txn->records_room};
     txn->record_count = txn->format = 0;
     txn->promised = 0;
     txn->held_guard = NULL;
@@ -256,17 +256,8 @@ blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_ke
     return bzd_txn_stage_entry(txn_key, &entry, change);
 }
 
-/** Makes room for records. If `is_all`, no other record will follow, so short ones need no allocation. */
-static blitzdb_status reserve_records(struct bzd_txn *txn, size_t size, bool is_all) {
-    if (txn->records.data == txn->short_records) { /* An earlier reservation was not used. */
-        BZD_ASSERT(txn->records.size == 0);
-        bzd_buffer_init(&txn->records, &txn->core->env);
-    }
-    if (!is_all || txn->records.data != NULL || size > sizeof txn->short_records)
-        return bzd_buffer_reserve(&txn->records, size);
-    txn->records.data = txn->short_records;
-    txn->records.capacity = sizeof txn->short_records;
-    return BLITZDB_OK;
+blitzdb_status bzd_txn_reserve_bytes(struct bzd_txn *txn, size_t size) {
+    return bzd_buffer_reserve_beyond(&txn->records, txn->records_room, size);
 }
 
 blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all) {
@@ -275,7 +266,7 @@ blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *rec
     if (record->collection == BLITZDB_TYPE_JSON && !bzd_txn_may_log_parts(txn))
         return BLITZDB_FORMAT_LIMIT;
     size_t size = bzd_record_size(record);
-    blitzdb_status status = reserve_records(txn, size, is_all);
+    blitzdb_status status = bzd_txn_reserve_bytes(txn, size);
     return status == BLITZDB_OK && is_all ? bzd_txn_log_promise(txn->db, size, 1, &txn->promised) : status;
 }
 
@@ -451,7 +442,7 @@ blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record
     uint32_t staged_count;
     const size_t staged_size = measure_records(txn, &staged_count);
     const size_t size = bzd_record_size(&records[0]) + (count > 1 ? bzd_record_size(&records[1]) : 0);
-    status = reserve_records(txn, size, true);
+    status = bzd_txn_reserve_bytes(txn, size);
     return status == BLITZDB_OK
                ? bzd_txn_log_promise(txn->db, staged_size + size, staged_count + count, &txn->promised)
                : status;

@@ -49,7 +49,7 @@ struct bzd_txn {
     size_t promised;              /**< the bytes that are reserved in the log */
     struct bzd_guard *held_guard; /**< the guard to release when the transaction ends, or NULL */
     uint8_t short_value[24];      /**< the value of a SET that will overwrite the entry in place */
-    uint8_t short_records[256];   /**< the memory of `records` if they are short and known to be complete */
+    uint8_t records_room[256];    /**< the memory of `records` while they are short */
     /** The locked shards; unused if there is a single key, which knows its shard. */
     struct bzd_shard_set shards;
 };
@@ -85,6 +85,8 @@ blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key, str
                            int64_t expire_at_ms);
 /** Stages a new expiry for a key that is present. 0 removes the expiry, and a past time stages a deletion. */
 blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_key, int64_t expire_at_ms);
+/** Makes room for `size` more bytes in `records`. It may return NO_MEMORY. */
+blitzdb_status bzd_txn_reserve_bytes(struct bzd_txn *txn, size_t size);
 /**
  * Reserves room for a record of a collection, if logging is on. `is_all` promises that this is the
  * transaction's only record, and that the transaction will commit.

@@ -94,6 +94,7 @@ Test(db_pin, outlives_its_key) {
         struct kept first = keep("large");
         struct kept second = keep("large");
         ends[i]();
+        bzd_heap_free_spares(&db->core->store.heap, false); /* as maintenance does after a second */
         uint64_t kept_bytes = arena_bytes();
         cr_assert_geq(kept_bytes, LARGE, "what is kept is accounted, case %zu", i);
         expect_large(&first, 'a');

@@ -545,7 +545,7 @@ Test(reclaim, the_block_of_a_deleted_value_is_kept_for_a_while) {
     cr_assert_lt(stats_now().arena_bytes, 500000);
 }
 
-/* Without a limit, the pages of a large element wait for the next one, until maintenance gives them back. */
+/* Without a limit, the pages of a freed block wait for the next one, until maintenance gives them back. */
 Test(reclaim, freed_pages_are_kept_until_maintenance) {
     enum { SIZE = 300000 };
     static const char value[SIZE];
@@ -553,6 +553,7 @@ Test(reclaim, freed_pages_are_kept_until_maintenance) {
     cr_assert_eq(blitzdb_hash_set(db, "h", 1, "f", 1, value, SIZE), BLITZDB_OK);
     const uint64_t full = stats_now().memory_bytes;
     cr_assert_eq(blitzdb_hash_set(db, "h", 1, "f", 1, value, 1), BLITZDB_OK);
+    bzd_heap_free_spares(&db->core->store.heap, false);
     cr_assert_geq(stats_now().memory_bytes, full);
 
     while (next_ms == 0)
