@@ -4,7 +4,6 @@ target_sources(
     PRIVATE ring.c
             connection.c
             connection_input.c
-            large_value.c
             network.c
             balance.c
             spread_trial.c

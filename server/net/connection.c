@@ -216,8 +216,9 @@ void bzs_connection_update_stats(struct bzs_connection *connection) {
     struct bzs_session *session = &connection->session;
     bool queues = bzs_multi_is_open(session->multi);
     const struct bzs_large_value *value = connection->large_value;
-    show(&session->input_bytes, bzs_input_size(&connection->input) + (value != NULL ? value->received : 0));
-    show(&session->input_room, connection->input.capacity + (value != NULL ? value->size : 0));
+    const size_t received = bzs_large_value_received(value);
+    show(&session->input_bytes, bzs_input_size(&connection->input) + received);
+    show(&session->input_room, connection->input.capacity + received + bzs_large_value_missing(value));
     bzs_connection_update_output_stats(connection);
     show(&session->multi_bytes, queues ? session->multi->memory_bytes : 0);
     const size_t watch_count = session->multi != NULL ? session->multi->watch_count : 0;

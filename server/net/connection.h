@@ -24,9 +24,9 @@
 
 #include "base/input.h"
 #include "base/link.h"
-#include "net/large_value.h"
 #include "protocol/reply.h"
 #include "protocol/resp.h"
+#include "session/large_value.h"
 #include "session/session.h"
 #include "transport/transport.h"
 
@@ -43,7 +43,7 @@ struct bzs_connection {
     struct bzs_session session;
     struct bzs_stream stream;
     struct bzs_input input;              /**< The bytes that have not been run yet. */
-    struct bzs_large_value *large_value; /**< An argument that is kept apart from `input`, or NULL. */
+    struct bzs_large_value *large_value; /**< The arguments that are kept apart from `input`. */
     struct bzs_resp parser;
     struct bzs_reply reply;
     struct bzs_held held_first, held_last;

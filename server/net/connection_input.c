@@ -76,11 +76,21 @@ static void drop_large_value(struct bzs_connection *connection) {
     connection->large_value = NULL;
 }
 
-/** Points the parsed command to its large value. A background command must then copy its arguments. */
-static void insert_large_value(struct bzs_connection *connection) {
-    const struct bzs_large_value *value = connection->large_value;
-    connection->parser.argv[value->index] = (struct bzs_slice){value->data, value->size};
-    connection->session.worker->input_size = 0;
+/**
+ * Runs the parsed command with its large values. A transaction may take them over, but a background command
+ * must copy its arguments.
+ */
+static void run_with_large_values(struct bzs_connection *connection) {
+    struct bzs_session *session = &connection->session;
+    struct bzs_worker *worker = session->worker;
+    struct bzs_resp *parser = &connection->parser;
+    for (const struct bzs_large_value *value = connection->large_value; value != NULL; value = value->earlier)
+        parser->argv[value->index] = (struct bzs_slice){value->data, value->size};
+    worker->input_size = 0;
+    worker->large_value = connection->large_value;
+    bzs_session_run(session, parser->argv, parser->argc);
+    connection->large_value = worker->large_value;
+    worker->large_value = NULL;
 }
 
 /** Runs one command of any form. Returns the bytes consumed, or 0 if it is incomplete or malformed. */
@@ -102,8 +112,9 @@ static size_t run_single(struct bzs_connection *connection, char *data, size_t s
         session->close_now = true;
     } else if (result == BZS_RESP_COMMAND && parser->argc > 0) {
         if (connection->large_value != NULL)
-            insert_large_value(connection);
-        bzs_session_run(session, parser->argv, parser->argc);
+            run_with_large_values(connection);
+        else
+            bzs_session_run(session, parser->argv, parser->argc);
         bzs_account_close(session); /* The arguments are valid only until the next command. */
         drop_large_value(connection);
         (*commands)++;
@@ -161,9 +172,7 @@ static void drop_for_input(struct bzs_session *session) {
 /** Buffers input that cannot run yet. Drops the client if the buffer would exceed its limit. */
 static void keep_input(struct bzs_connection *connection, const char *data, size_t size) {
     size_t limit = input_max(&connection->session);
-    size_t waiting = bzs_input_size(&connection->input);
-    if (connection->large_value != NULL)
-        waiting += connection->large_value->received;
+    size_t waiting = bzs_input_size(&connection->input) + bzs_large_value_received(connection->large_value);
     if (waiting > limit || size > limit - waiting || !bzs_input_append(&connection->input, data, size))
         drop_for_input(&connection->session);
 }
@@ -194,7 +203,7 @@ static void run_buffered(struct bzs_connection *connection, struct bzs_resp_batc
 }
 
 /**
- * Moves an incomplete value into a buffer of the library, if the command is likely to store it at once. A
+ * Moves an incomplete value into a buffer of the library, if that is likely to save a copy. A
  * loading server does not do this, because its placeholder database may be closed at any time. Neither does a
  * member of a Raft group, which may have to forward its input unchanged.
  */
@@ -202,9 +211,12 @@ static void separate_large_value(struct bzs_connection *connection) {
     const struct bzs_session *session = &connection->session;
     const struct bzs_server *server = session->worker->server;
     const struct bzs_resp *parser = &connection->parser;
-    if (session->authenticated && !bzs_multi_is_open(session->multi) && !server->loading &&
-        server->group == NULL && parser->parsed + parser->bulk_size + DIRECT_MAX <= input_max(session))
-        connection->large_value = bzs_large_value_create(server->db, &connection->input, &connection->parser);
+    const size_t size =
+        bzs_large_value_received(connection->large_value) + parser->parsed + parser->bulk_size;
+    if (session->authenticated && !server->loading && server->group == NULL &&
+        size + DIRECT_MAX <= input_max(session))
+        bzs_large_value_add(&connection->large_value, server->db, &connection->input, &connection->parser,
+                            bzs_multi_is_open(session->multi));
 }
 
 /**
@@ -218,20 +230,21 @@ static char *large_value_space(const struct bzs_large_value *value, size_t *size
 }
 
 void bzs_connection_received(struct bzs_connection *connection, size_t size) {
-    if (connection->large_value != NULL)
+    if (bzs_large_value_missing(connection->large_value) > 0)
         connection->large_value->received += size;
     else
         bzs_input_received(&connection->input, size);
 }
 
 char *bzs_connection_input_space(struct bzs_connection *connection, size_t *size_out) {
-    if (connection->large_value != NULL)
+    if (bzs_large_value_missing(connection->large_value) > 0)
         return large_value_space(connection->large_value, size_out);
     size_t waiting = bzs_input_size(&connection->input);
     size_t missing = bzs_resp_missing(&connection->parser, waiting);
     bool has_room = missing > 0 && bzs_input_free_size(&connection->input) >= BZS_INPUT_TAIL;
     bool is_long = missing >= DIRECT_MIN || has_room;
-    if (!is_long || waiting + DIRECT_MAX > input_max(&connection->session))
+    if (!is_long || waiting + bzs_large_value_received(connection->large_value) + DIRECT_MAX >
+                        input_max(&connection->session))
         return NULL;
     return bzs_input_room(&connection->input, missing, DIRECT_MAX, size_out);
 }
@@ -259,7 +272,7 @@ void bzs_connection_input(struct bzs_connection *connection, struct bzs_resp_bat
     if (bzs_session_is_over(session)) {
         bzs_input_deinit(&connection->input);
         drop_large_value(connection);
-    } else if (connection->parser.in_bulk && connection->large_value == NULL) {
+    } else if (connection->parser.in_bulk) {
         separate_large_value(connection);
     }
     if (connection->reply.failed) {

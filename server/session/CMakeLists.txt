@@ -5,6 +5,7 @@ target_sources(
             address.c
             status.c
             background.c
+            large_value.c
             proxy_session.c
             forwarding.c
             read_position.c

@@ -27,8 +27,10 @@ static void unwatch(struct bzs_multi *multi) {
 }
 
 void bzs_queued_destroy(struct bzs_queued *queued) {
-    if (queued != NULL)
-        bzs_command_wipe(queued->command, queued->argv, queued->argc);
+    if (queued == NULL)
+        return;
+    bzs_command_wipe(queued->command, queued->argv, queued->argc);
+    bzs_large_value_destroy(queued->large_value);
     free(queued);
 }
 
@@ -85,37 +87,49 @@ bool bzs_multi_watch(struct bzs_multi *multi, const struct bzs_multi_key *key) {
     return add_watched(multi, key->keyspace, key->name, key->hash);
 }
 
-struct bzs_queued *bzs_queued_create(const struct bzs_command *command, const struct bzs_slice *argv,
-                                     size_t argc, size_t *size_out) {
+/** Copies a command, except for the arguments that `large_value` holds. `size_out` includes those. */
+static struct bzs_queued *copy_command(const struct bzs_command *command, const struct bzs_slice *argv,
+                                       size_t argc, const struct bzs_large_value *large_value,
+                                       size_t *size_out) {
     size_t size = sizeof(struct bzs_queued) + argc * sizeof(struct bzs_slice);
     for (size_t i = 0; i < argc; i++)
-        size += argv[i].size;
+        size += bzs_large_value_holds(large_value, argv[i]) ? 0 : argv[i].size;
     struct bzs_queued *queued = malloc(size);
     if (queued == NULL)
         return NULL;
     *queued = (struct bzs_queued){.command = command, .argc = argc};
     char *to = (char *)&queued->argv[argc];
     for (size_t i = 0; i < argc; i++) {
-        queued->argv[i] = (struct bzs_slice){to, argv[i].size};
+        queued->argv[i] = argv[i];
+        if (bzs_large_value_holds(large_value, argv[i]))
+            continue;
+        queued->argv[i].data = to;
         if (argv[i].size > 0)
             memcpy(to, argv[i].data, argv[i].size);
         to += argv[i].size;
     }
-    *size_out = size;
+    *size_out = size + bzs_large_value_received(large_value);
     return queued;
 }
 
+struct bzs_queued *bzs_queued_create(const struct bzs_command *command, const struct bzs_slice *argv,
+                                     size_t argc, size_t *size_out) {
+    return copy_command(command, argv, argc, NULL, size_out);
+}
+
 bool bzs_multi_add(struct bzs_multi *multi, const struct bzs_command *command, const struct bzs_slice *argv,
-                   size_t argc) {
+                   size_t argc, struct bzs_large_value **large_value) {
     size_t size = 0;
     struct bzs_queued **commands =
         bzs_grow(multi->commands, multi->command_count, &multi->command_capacity, sizeof(*commands));
     if (commands == NULL)
         return false;
     multi->commands = commands;
-    struct bzs_queued *queued = bzs_queued_create(command, argv, argc, &size);
+    struct bzs_queued *queued = copy_command(command, argv, argc, *large_value, &size);
     if (queued == NULL)
         return false;
+    queued->large_value = *large_value;
+    *large_value = NULL;
     multi->commands[multi->command_count++] = queued;
     multi->memory_bytes += size + sizeof(struct bzs_queued *);
     multi->flags |= command->flags;

@@ -28,6 +28,7 @@
 
 #include "base/map.h"
 #include "catalog/declaration.h"
+#include "session/large_value.h"
 
 /** The timeout of a blocking command. */
 struct bzs_timeout {
@@ -37,9 +38,13 @@ struct bzs_timeout {
     bool is_in_ms;  /**< That argument counts milliseconds instead of seconds. */
 };
 
-/** A copy of a command that runs later. The bytes of its arguments follow `argv` in the same block. */
+/**
+ * A copy of a command that runs later. The bytes of its arguments follow `argv` in the same block, except for
+ * those in `large_value`.
+ */
 struct bzs_queued {
     const struct bzs_command *command;
+    struct bzs_large_value *large_value;
     struct bzs_timeout timeout; /**< It is zeroed unless the command has already been blocked. */
     size_t argc;
     struct bzs_slice argv[];
@@ -84,9 +89,12 @@ static inline bool bzs_multi_is_open(const struct bzs_multi *multi) {
     return multi != NULL && multi->open;
 }
 
-/** Adds a command at the end of the queue. Returns false if memory ran out. */
+/**
+ * Adds a command at the end of the queue. The queue takes over `*large_value`, which holds some of the
+ * arguments or is NULL, and sets it to NULL. Returns false if memory ran out.
+ */
 bool bzs_multi_add(struct bzs_multi *multi, const struct bzs_command *command, const struct bzs_slice *argv,
-                   size_t argc);
+                   size_t argc, struct bzs_large_value **large_value);
 
 /** A key to be watched. */
 struct bzs_multi_key {

@@ -41,7 +41,8 @@ static void set_and_get(struct bzs_call *call, struct bzs_slice value, blitzdb_s
         bzs_reply_null(call->reply);
     } else {
         bzs_call_hit(call);
-        bzs_reply_bulk(call->reply, old, old_size);
+        bzs_string_reply_and_free(call, old, old_size);
+        old = NULL;
     }
     if (status == BLITZDB_OK)
         bzs_string_options_note(call, *key, how);

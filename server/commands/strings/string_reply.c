@@ -32,9 +32,15 @@ static bool may_pin(const struct bzs_server *server, int64_t counted_bytes) {
            (total <= PINNED_BYTES_MAX && (limit == 0 || total <= limit / MEMORY_LIMIT_DIVISOR));
 }
 
+/** Returns false if the reply must be in one piece, because a script parses it or it is copied later. */
+static bool is_sent_as_it_is(const struct bzs_call *call) {
+    return !call->session->in_script && call->session->background == NULL;
+}
+
 bool bzs_string_reply_pinned(struct bzs_call *call, const blitzdb_view_entry *entry) {
     const int64_t counted_bytes = entry->value_size <= COUNTED_MAX ? (int64_t)entry->value_size : 0;
-    struct pinned_string *string = may_pin(call->server, counted_bytes) ? malloc(sizeof(*string)) : NULL;
+    struct pinned_string *string =
+        is_sent_as_it_is(call) && may_pin(call->server, counted_bytes) ? malloc(sizeof(*string)) : NULL;
 
     if (string == NULL || blitzdb_view_pin(call->db, entry, &string->pinned) != BLITZDB_OK) {
         free(string);
@@ -45,4 +51,29 @@ bool bzs_string_reply_pinned(struct bzs_call *call, const blitzdb_view_entry *en
     call->server->pinned_bytes += counted_bytes;
     bzs_reply_bulk_kept(call->reply, entry->value, entry->value_size, release_string, string);
     return true;
+}
+
+/** A copy that the library has allocated. */
+struct copied_string {
+    blitzdb *db;
+    void *data;
+};
+
+static void release_copy(void *owner) {
+    struct copied_string *string = owner;
+    blitzdb_free(string->db, string->data);
+    free(string);
+}
+
+void bzs_string_reply_and_free(struct bzs_call *call, void *data, size_t size) {
+    struct copied_string *string =
+        size > BZS_STRING_REPLY_COPIED_MAX && is_sent_as_it_is(call) ? malloc(sizeof(*string)) : NULL;
+
+    if (string == NULL) {
+        bzs_reply_bulk(call->reply, data, size);
+        blitzdb_free(call->db, data);
+        return;
+    }
+    *string = (struct copied_string){call->server->db, data};
+    bzs_reply_bulk_kept(call->reply, data, size, release_copy, string);
 }

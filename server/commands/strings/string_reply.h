@@ -8,19 +8,22 @@
 
 #include "commands/data.h"
 
+enum { BZS_STRING_REPLY_COPIED_MAX = 64 * 1024 };
+
 /**
  * Pins the string of a view entry, which keeps its memory valid until it is sent, and replies with it.
- * Returns false if the string has to be copied instead: in a transaction or a script, or while unsent replies
- * have pinned too much memory.
+ * Returns false if the string has to be copied instead: in a script, in a transaction with scripts, or while
+ * unsent replies have pinned too much memory.
  */
 bool bzs_string_reply_pinned(struct bzs_call *call, const blitzdb_view_entry *entry);
 
 /** Replies with the string of a view entry. */
 static inline void bzs_string_reply(struct bzs_call *call, const blitzdb_view_entry *entry) {
-    enum { COPIED_MAX = 64 * 1024 };
-
-    if (entry->value_size <= COPIED_MAX || !bzs_string_reply_pinned(call, entry))
+    if (entry->value_size <= BZS_STRING_REPLY_COPIED_MAX || !bzs_string_reply_pinned(call, entry))
         bzs_reply_bulk(call->reply, entry->value, entry->value_size);
 }
+
+/** Replies with a string that the library has allocated, and frees the string when it is no longer needed. */
+void bzs_string_reply_and_free(struct bzs_call *call, void *data, size_t size);
 
 #endif

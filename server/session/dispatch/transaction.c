@@ -57,8 +57,9 @@ bool bzs_transaction_queue(struct bzs_call *call) {
     }
     if ((call->command->traits & BZS_NOT_QUEUED) != 0)
         return false;
+    /* A spoiled queue never runs. */
     if (!multi->spoiled &&
-        !bzs_multi_add(multi, call->command, call->argv, call->argc)) /* A spoiled queue never runs. */
+        !bzs_multi_add(multi, call->command, call->argv, call->argc, &call->session->worker->large_value))
         bzs_reply_error(call->reply, "OOM the system has no memory left for this command");
     else
         bzs_reply_simple(call->reply, "QUEUED");

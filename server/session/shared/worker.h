@@ -28,6 +28,7 @@
 
 struct bzs_account;
 struct bzs_background;
+struct bzs_large_value;
 struct bzs_forwarder;
 struct bzs_server;
 struct bzs_session;
@@ -111,6 +112,8 @@ struct bzs_worker {
     int64_t wait_until_ms;      /**< No wait, other than for keys, times out before this time. */
     /** The size of the current input buffer if a background command may take it over, or 0. */
     size_t input_size;
+    /** The large arguments of the running command, which a transaction may take over, or NULL. */
+    struct bzs_large_value *large_value;
     bool has_wakeups;                       /**< Other workers must be woken at the end of this iteration. */
     uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< one bit for each worker that must be woken */
     struct bzs_script_buffers script_buffers;

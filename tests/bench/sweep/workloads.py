@@ -71,6 +71,9 @@ def strings() -> Iterator[Workload]:
     row = partial(Workload, "string", size=20000, unit="bytes", fill=lambda size: [("SET", "text", noise(size))])
     yield row("get-large", lambda s: "GET text", **HEAVY)
     yield row("set-large", lambda s: ("SET", "text", s.dice.randbytes(s.size)), **HEAVY)
+    yield row("mset-large", lambda s: ("MSET", "text", noise(s.size), "other", noise(s.size)), **HEAVY)
+    yield row("set-getdel-large", lambda s: [("SET", "other", noise(s.size)), "GETDEL other"], **HEAVY)
+    yield row("append-del-large", lambda s: [("APPEND", "upload", noise(s.size))] * 4 + ["DEL upload"], pipeline=2, clients=1)
     yield row("getrange", lambda s: f"GETRANGE text {s.number % 5000} {s.number % 5000 + 63}")
     yield row("setrange", lambda s: f"SETRANGE text {s.any // 2} {s.number:016}")
     yield row("append", lambda s: "APPEND text 12345678")
@@ -244,6 +247,8 @@ def transactions() -> Iterator[Workload]:
                                   f"SET key:{s.number % s.size} {VALUE}", "EXEC"], pipeline=4)
     yield Workload("transactions", "sets", lambda s: ["MULTI", *(f"SET key:{n} {s.number}" for n in range(s.size)), "EXEC"],
                    5, "commands", **HEAVY)
+    yield Workload("transactions", "get-set-large", lambda s: ["MULTI", "GET text", ("SET", "text", noise(s.size)), "EXEC"],
+                   20000, "bytes", **HEAVY)
 
 
 def script(name: str, source: str, call: Callable[[Step], str], size: int, unit: str, fill: Fill = once()) -> Workload:

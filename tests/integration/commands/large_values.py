@@ -6,6 +6,7 @@ One that is sent from that memory arrives intact.
 """
 
 import argparse
+import contextlib
 import random
 import sys
 
@@ -39,10 +40,19 @@ def send_until(sender, observer, request, begin, end):
     until(has_arrived, "the server has read %d bytes" % end)
 
 
+def send_in_parts(sender, observer, *words):
+    """Sends a command, and lets the server see the beginning of each large argument before the rest."""
+    request, sent = encode(*words), 0
+    for index, word in enumerate(words):
+        if isinstance(word, bytes) and len(word) > 2 * BEGINNING:
+            end = len(encode(*words[:index])) + BEGINNING
+            send_until(sender, observer, request, sent, end)
+            sent = end
+    sender.connection.sendall(request[sent:])
+
+
 def ask_in_parts(sender, observer, *words):
-    request = encode(*words)
-    send_until(sender, observer, request, 0, BEGINNING)
-    sender.connection.sendall(request[BEGINNING:])
+    send_in_parts(sender, observer, *words)
     return sender.read()
 
 
@@ -124,6 +134,59 @@ def a_delayed_command_keeps_its_value(client, observer):
     expect(observer.ask("MGET", "queued", "paused") == [VALUE, VALUE], "both values are intact")
 
 
+def mset_stores_several_values(client, observer):
+    pairs = {"a": VALUE, "small": b"x", "b": VALUE[1:], VALUE[2:]: VALUE[::-1], "medium": VALUE[:100000]}
+    for command, reply in ("MSETNX", 1), ("MSET", b"OK"):
+        words = [word for pair in pairs.items() for word in pair]
+        expect(ask_in_parts(client, observer, command, *words) == reply, "%s has its usual reply" % command)
+        expect(observer.ask("MGET", *pairs) == list(pairs.values()), "%s has stored its values" % command)
+        observer.ask("FLUSHALL")
+
+
+def the_input_limit_counts_all_values(client, observer):
+    before, client_id = used_memory(observer), client.ask("CLIENT", "ID")
+    request = encode("MSET", "a", VALUE, "b", VALUE, "c", VALUE)
+    send_until(client, observer, request, 0, BEGINNING)
+    send_until(client, observer, request, BEGINNING, SIZE + BEGINNING)
+    until(lambda: used_memory(observer) >= before + 2 * SIZE, "each value has a buffer")
+    observer.ask("CONFIG", "SET", "client-query-buffer-limit", 2 * SIZE + SIZE // 2)
+    with contextlib.suppress(ConnectionError):
+        client.connection.sendall(request[SIZE + BEGINNING:-100])
+    until(lambda: not observer.ask("CLIENT", "LIST", "ID", client_id), "the client is dropped")
+    until_freed(observer, before)
+
+
+def a_transaction_takes_over_the_buffers(client, observer):
+    before = used_memory(observer)
+    for end in "DISCARD", "EXEC":
+        client.ask("MULTI")
+        for words in (("SET", "k", VALUE), ("GET", "k"), ("SETRANGE", "k", 0, "!"), ("GETSET", "k", VALUE[1:]),
+                      ("HSET", "h", "a", VALUE[2:], "b", VALUE[3:]), ("HVALS", "h"), ("FLUSHALL",)):
+            expect(ask_in_parts(client, observer, *words) == b"QUEUED", "%s is queued" % words[0])
+        until(lambda: used_memory(observer) >= before + 4 * SIZE - 100, "the queue holds four buffers")
+        reply = client.ask(end)
+        until_freed(observer, before)
+    expect(reply[:5] == [b"OK", VALUE, SIZE, b"!" + VALUE[1:], 2], "GET has the value from before SETRANGE")
+    expect(sorted(reply[5]) == sorted([VALUE[2:], VALUE[3:]]), "the fields are intact")
+
+    client.ask("MULTI")
+    ask_in_parts(client, observer, "RPUSH", "list", VALUE)
+    client.close()
+    until_freed(observer, before)
+
+
+def a_script_gets_whole_replies(client, observer):
+    """A transaction with an administrative command runs its script without a rollback."""
+    script = "return {redis.call('GET', 'k'), redis.call('GETSET', 'k', ARGV[1])}"
+    for other in ("PING",), ("CONFIG", "SET", "maxmemory", 0):
+        client.ask("MULTI")
+        ask_in_parts(client, observer, "SET", "k", VALUE)
+        ask_in_parts(client, observer, "EVAL", script, 1, "k", VALUE[1:])
+        client.ask("GETSET", "k", "small")
+        client.ask(*other)
+        expect(client.ask("EXEC")[:3] == [b"OK", [VALUE, VALUE], VALUE[1:]], "the replies beside %s" % other[0])
+
+
 def an_unread_reply_holds_little_of_the_limit(client, observer):
     values = [VALUE[number:number + 200000] for number in range(200)]
     for number, value in enumerate(values):
@@ -167,7 +230,9 @@ def an_unread_reply_pins_its_values(client, observer):
 
 
 CASES = [every_command_stores_the_value, the_request_may_be_cut_anywhere, a_disconnection_frees_the_buffer,
-         a_refusal_frees_the_buffer, a_delayed_command_keeps_its_value, an_unread_reply_holds_little_of_the_limit,
+         a_refusal_frees_the_buffer, a_delayed_command_keeps_its_value, mset_stores_several_values,
+         the_input_limit_counts_all_values, a_transaction_takes_over_the_buffers, a_script_gets_whole_replies,
+         an_unread_reply_holds_little_of_the_limit,
          unread_replies_cannot_fill_a_small_limit, an_unread_reply_pins_its_values]
 
 

@@ -1,10 +1,10 @@
-#include "net/large_value.h"
+#include "session/large_value.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 enum {
-    SIZE_MIN = 256 * 1024, /* A smaller value is copied while it is still in the processor's cache. */
+    SIZE_MIN = 128 * 1024, /* A smaller value is copied while it is still in the processor's cache. */
     AHEAD_FACTOR = 32,     /* A client gets memory for at most this many times the bytes that it has sent. */
 };
 
@@ -18,44 +18,48 @@ static bool stores_argument(struct bzs_slice name, size_t index) {
     for (size_t i = 0; i < sizeof(storing_commands) / sizeof(storing_commands[0]); i++)
         if (storing_commands[i].index == index && bzs_slice_is(name, storing_commands[i].name))
             return true;
-    return false;
+    return index % 2 == 0 && (bzs_slice_is(name, "mset") || bzs_slice_is(name, "msetnx"));
 }
 
 /** Returns true if the argument that is being received should get a buffer of the library. */
-static bool is_worth_a_buffer(const struct bzs_input *input, const struct bzs_resp *parser) {
+static bool is_worth_a_buffer(const struct bzs_input *input, const struct bzs_resp *parser, bool is_queued) {
     if (!parser->in_bulk || parser->bulk_size < SIZE_MIN || parser->missing == parser->count)
         return false;
     const size_t received = bzs_input_size(input) - parser->parsed;
     return received < parser->bulk_size / 2 && received >= parser->bulk_size / AHEAD_FACTOR &&
-           stores_argument(bzs_resp_pending_name(parser, input->data + input->begin),
-                           parser->count - parser->missing);
+           (is_queued || stores_argument(bzs_resp_pending_name(parser, input->data + input->begin),
+                                         parser->count - parser->missing));
 }
 
-struct bzs_large_value *bzs_large_value_create(blitzdb *db, struct bzs_input *input,
-                                               struct bzs_resp *parser) {
-    if (!is_worth_a_buffer(input, parser))
-        return NULL;
+void bzs_large_value_add(struct bzs_large_value **list, blitzdb *db, struct bzs_input *input,
+                         struct bzs_resp *parser, bool is_queued) {
+    if (!is_worth_a_buffer(input, parser, is_queued))
+        return;
     struct bzs_large_value *value = malloc(sizeof(*value));
     if (value == NULL)
-        return NULL;
-    *value = (struct bzs_large_value){.size = parser->bulk_size, .index = parser->count - parser->missing};
+        return;
+    *value = (struct bzs_large_value){.earlier = *list,
+                                      .earlier_bytes = bzs_large_value_received(*list),
+                                      .size = parser->bulk_size,
+                                      .index = parser->count - parser->missing};
     void *data;
     if (blitzdb_buffer_create(db, value->size, &value->buffer, &data) != BLITZDB_OK) {
         free(value);
-        return NULL;
+        return;
     }
     value->data = data;
     char *command = input->data + input->begin;
     (void)bzs_large_value_append(value, command + parser->parsed, bzs_input_size(input) - parser->parsed);
     input->end = input->begin + bzs_resp_empty_pending_argument(parser, command);
-    return value;
+    *list = value;
 }
 
 void bzs_large_value_destroy(struct bzs_large_value *value) {
-    if (value == NULL)
-        return;
-    blitzdb_buffer_destroy(value->buffer);
-    free(value);
+    for (struct bzs_large_value *earlier; value != NULL; value = earlier) {
+        earlier = value->earlier;
+        blitzdb_buffer_destroy(value->buffer);
+        free(value);
+    }
 }
 
 size_t bzs_large_value_append(struct bzs_large_value *value, const char *data, size_t size) {
