@@ -12,7 +12,7 @@ enum { LARGE_BLOCK_MIN = 4096 };
 /* A blob of this size has no size class, and consists of whole pages. */
 enum { SPARE_BLOB_MIN = BZD_CLASS_SIZE_MAX + 1 };
 /* A smaller block has too few pages to be worth a system call. */
-enum { PREFAULT_MIN = 64 * 1024 };
+enum { PREFAULT_MIN = 32 * 1024 };
 
 /** The work that one call has done so far to free blocks. */
 struct freeing {
