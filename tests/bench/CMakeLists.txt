@@ -103,8 +103,17 @@ if(HNSWLIB_INCLUDE)
 endif()
 
 # A responder without a database, which shows what the network alone costs.
-add_executable(network_floor network_floor.c)
+add_executable(network_floor network_floor.c floor_server.c)
 target_compile_definitions(network_floor PRIVATE _GNU_SOURCE)
+
+# A responder that also parses commands, looks up their keys and runs their scripts.
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(BENCH_LUA QUIET IMPORTED_TARGET luajit)
+if(BENCH_LUA_FOUND)
+    add_executable(work_floor work_floor.c floor_server.c)
+    target_link_libraries(work_floor PRIVATE PkgConfig::BENCH_LUA)
+    target_compile_definitions(work_floor PRIVATE _GNU_SOURCE)
+endif()
 
 # The same responder on io_uring instead of epoll, where liburing is there.
 find_library(BENCH_URING uring)

@@ -2,10 +2,10 @@
 """Compares scripts with Redis and Valkey: processor time, scaling to two threads, and the cost of an endless script.
 
     bench_scripts.py --server BLITZDB_SERVER --redis PROGRAM [--valkey PROGRAM] [--floor NETWORK_FLOOR]
-                     [--parts cpu,threads,endless]
+                     [--work-floor WORK_FLOOR] [--parts cpu,threads,endless]
 
-cpu      processor time of the server for an EVALSHA; the servers take turns, medians of the rounds. The floor gets
-         the same requests, and the ratio leaves it out.
+cpu      processor time of the server for an EVALSHA; the servers take turns, medians of the rounds. The floors get
+         the same requests, and the ratio leaves them out.
 threads  scripts a second on different keys. The requests are made beforehand and not answered (CLIENT REPLY OFF),
          so that the client leaves two processors to the server.
 endless  p99 of the SETs of another client, which sends one every 0.2 ms, before and while a script loops
@@ -54,7 +54,9 @@ ENDLESS = {
 def prepare(server, title, count):
     """Creates the data for `count` calls, and returns the command."""
     text, arguments, making = SCRIPTS[title]
-    if server.name == "floor":
+    if server.name.endswith("floor"):
+        with redis.Redis(port=server.port) as client:
+            client.script_load(text)
         return f"EVALSHA {hashlib.sha1(text.encode()).hexdigest()} {arguments}"
     with redis.Redis(port=server.port) as client:
         client.flushall()
@@ -133,7 +135,7 @@ def measure_endless(options, _names):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    for name in "server", "redis", "valkey", "floor":
+    for name in "server", "redis", "valkey", "floor", "work-floor":
         parser.add_argument(f"--{name}", required=name in ("server", "redis"), type=lambda path: str(Path(path).absolute()))
     parser.add_argument("--parts", default="cpu,threads,endless")
     parser.add_argument("--rounds", type=int, default=5)

@@ -2,6 +2,7 @@
 """Measures the server's CPU time for GET and SET under the stock redis-benchmark, beside Redis and Valkey.
 
     bench_stock.py --server BLITZDB_SERVER --redis PROGRAM [--valkey PROGRAM] [--floor NETWORK_FLOOR]
+                   [--work-floor WORK_FLOOR]
 
 redis-benchmark runs with its defaults of 50 clients and values of 3 bytes, on 100,000 keys. It has one processor, and
 the server has the other. The servers take turns. A ratio is the median over the rounds, to the better peer of each round.
@@ -41,7 +42,7 @@ def print_row(title: str, rounds: list[dict[str, float]], goal: float) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    for name in "server", "redis", "valkey", "floor":
+    for name in "server", "redis", "valkey", "floor", "work-floor":
         parser.add_argument(f"--{name}", required=name in ("server", "redis"), type=lambda path: str(Path(path).absolute()))
     parser.add_argument("--rounds", type=int, default=5)
     parser.set_defaults(memcached=None, dir=None)

@@ -1,5 +1,7 @@
 // Compares ordered key scans from a random start with LMDB, and with a floor.
 #include <algorithm>
+#include <array>
+#include <atomic>
 
 #include <sys/mman.h>
 
@@ -62,16 +64,21 @@ uint64_t Lmdb::scan(Key low, size_t rows, bool has_values) const {
 }
 
 // The least work for a store that keeps its values in a hash table: it reads sorted keys, and then a slot and
-// an item for each, all of which it prefetches. It has no locks, fixed sizes, a weak hash and no writes.
+// an item for each, all of which it prefetches. It has fixed sizes, a weak hash and no writes.
+//
+// The plain floor has no locks and uses huge pages. The locked floor takes the read locks of the keys'
+// shards, which an atomic scan beside writers needs. It uses ordinary pages, as a database of under 128 MiB
+// does.
 class Floor {
   public:
-    explicit Floor(uint64_t items)
-        : slot_count_(2 * items), size_(slot_count_ * sizeof(Slot) + items * sizeof(Entry)),
+    Floor(uint64_t items, bool is_locked)
+        : is_locked_(is_locked), slot_count_(2 * items),
+          size_(slot_count_ * sizeof(Slot) + items * sizeof(Entry)),
           slots_(static_cast<Slot *>(
               mmap(nullptr, size_, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0))) {
         if (slots_ == MAP_FAILED)
             give_up("no memory for the floor");
-        madvise(slots_, size_, MADV_HUGEPAGE);
+        madvise(slots_, size_, is_locked && size_ < (128 << 20) ? MADV_NOHUGEPAGE : MADV_HUGEPAGE);
         entries_ = reinterpret_cast<Entry *>(slots_ + slot_count_);
         for (uint32_t i = 0; i < items; i++) {
             entries_[i] = {keys_.emplace_back(key_of(i)), item_of(i, items)};
@@ -90,6 +97,11 @@ class Floor {
 
   private:
     static constexpr size_t STRIDE = 64; // keys between two separators
+    static constexpr size_t SHARDS = 128;
+    using ShardSet = std::array<uint64_t, SHARDS / 64>;
+    struct alignas(64) Lock {
+        std::atomic<int> readers{0};
+    };
     struct Slot {
         uint32_t tag, index; // The tag is 0 in an empty slot.
     };
@@ -122,6 +134,15 @@ class Floor {
         return slot;
     }
 
+    /** Adds `change` to the reader count of each shard in a set. */
+    void count_readers(const ShardSet &shards, int change) const {
+        for (size_t word = 0; word < shards.size(); word++)
+            for (uint64_t bits = shards[word]; bits != 0; bits &= bits - 1)
+                locks_[64 * word + __builtin_ctzll(bits)].readers += change;
+    }
+
+    bool is_locked_;
+    mutable Lock locks_[SHARDS];
     size_t slot_count_, size_;
     Slot *slots_;
     Entry *entries_;
@@ -138,8 +159,12 @@ uint64_t Floor::scan(Key low, size_t rows) const {
     const size_t count = std::min<size_t>(rows, end - first);
     uint64_t hashes[ANSWER_ROWS];
     const Entry *found[ANSWER_ROWS];
-    for (size_t i = 0; i < count; i++)
+    ShardSet shards = {};
+    for (size_t i = 0; i < count; i++) {
         __builtin_prefetch(home_of(hashes[i] = hash_of(first[i])));
+        shards[hashes[i] % SHARDS / 64] |= uint64_t{is_locked_} << hashes[i] % 64;
+    }
+    count_readers(shards, 1);
     for (size_t i = 0; i < count; i++) {
         found[i] = &entries_[find(home_of(hashes[i]), tag_of(hashes[i]))->index];
         __builtin_prefetch(found[i]);
@@ -148,6 +173,7 @@ uint64_t Floor::scan(Key low, size_t rows) const {
     Answer answer = {true};
     for (size_t i = 0; i < count; i++)
         see(&answer, &found[i]->key, sizeof(Key), &found[i]->item, sizeof(Item));
+    count_readers(shards, -1);
     return answer.row;
 }
 
@@ -184,7 +210,8 @@ void measure_order(const Wishes &wishes) {
         ours.back().fill(wishes.items);
     }
     const Lmdb lmdb(wishes.has("peers") ? wishes.items : 0);
-    const Floor floor(wishes.has("peers") ? wishes.items : 1);
+    const Floor floor(wishes.has("peers") ? wishes.items : 1, false);
+    const Floor locked(wishes.has("peers") ? wishes.items : 1, true);
     for (const Range &range : RANGES) {
         const size_t rows = range.rows;
         const bool has_values = range.has_values;
@@ -193,8 +220,10 @@ void measure_order(const Wishes &wishes) {
             if (!has_values || db.name() == "structs")
                 race.ours.push_back(
                     {db.name(), [&](uint64_t i) { return scan(db, key_of(mix(i)), rows, has_values); }});
-        if (has_values && wishes.has("peers"))
+        if (has_values && wishes.has("peers")) {
             race.ours.push_back({"floor", [&](uint64_t i) { return floor.scan(key_of(mix(i)), rows); }});
+            race.ours.push_back({"locked", [&](uint64_t i) { return locked.scan(key_of(mix(i)), rows); }});
+        }
         if (wishes.has("peers"))
             race.peers.push_back(
                 {"LMDB", [&](uint64_t i) { return lmdb.scan(key_of(mix(i)), rows, has_values); }});

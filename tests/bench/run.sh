@@ -130,7 +130,8 @@ case $wanted in
     exit
     ;;
 --stock)
-    set -- --server "$build/bin/blitzdb-server" --redis "$redis" --floor "$build/bin/network_floor"
+    set -- --server "$build/bin/blitzdb-server" --redis "$redis" --floor "$build/bin/network_floor" \
+        --work-floor "$build/bin/work_floor"
     [ ! -x "$valkey" ] || set -- "$@" --valkey "$valkey"
     /usr/bin/python3 tests/bench/bench_stock.py "$@" >"$results/stock.md"
     cat "$results/stock.md"
@@ -154,7 +155,7 @@ case $wanted in
     ;;
 --scripts)
     /usr/bin/python3 tests/bench/bench_scripts.py --server "$build/bin/blitzdb-server" --redis "$redis" \
-        --floor "$build/bin/network_floor" >"$results/scripts.md"
+        --floor "$build/bin/network_floor" --work-floor "$build/bin/work_floor" >"$results/scripts.md"
     cat "$results/scripts.md"
     exit
     ;;

@@ -129,6 +129,8 @@ def known_commands(options, threads=1):
         )
     if options.floor and threads == 1:
         known["floor"] = (Server, [options.floor, "{port}"])
+    if getattr(options, "work_floor", None) and threads == 1:
+        known["work floor"] = (Server, [options.work_floor, "{port}"])
     return known
 
 
