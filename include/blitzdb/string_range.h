@@ -4,7 +4,7 @@
  *
  * These calls, and blitzdb_append(), cost time, memory and log bytes in proportion to the part, however large
  * the string is. A write copies a large string once if another key shares it after blitzdb_copy(), if
- * blitzdb_get_pinned() or a running query holds it, if it outgrows its spare room, or if a unique field of an
+ * blitzdb_get_pinned() or a running query holds it, if it cannot grow in place, or if a unique field of an
  * index changes. The log gets only the changed bytes in all these cases; see format.h.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.

@@ -7,6 +7,7 @@ target_sources(
             entry_read.c
             order_entries.c
             db_read.c
+            db_pin.c
             db_read_many.c
             db_read_packed.c
             db_write.c

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Helpers for the calls that read one key (db_read.c) or many keys (db_read_many.c).
+ * @brief Helpers for the calls that read one key (db_read.c, db_pin.c) or many keys (db_read_many.c).
  */
 #ifndef BZD_DB_READ_H
 #define BZD_DB_READ_H
@@ -26,6 +26,25 @@ static inline blitzdb_status bzd_copy_string(struct bzd_shard *shard, const uint
     bzd_entry_decode_general(block, &entry);
     return bzd_copy_entry(shard, &entry, buffer, buffer_size, value_size_out);
 }
+
+/** A key being read: its shard is locked for reading. */
+struct bzd_key_read {
+    const blitzdb *db;
+    struct bzd_shard *shard;
+    const uint8_t *block; /**< the entry */
+    bzd_ref ref;          /**< its name */
+};
+
+/** A key being read through any handle, for the calls that need no fast path. */
+struct bzd_found_key {
+    struct bzd_key_read reading; /**< `db` is NULL in a transaction, which holds the lock itself */
+    struct bzd_entry entry;
+    struct bzd_plain plain;
+};
+
+/** Finds a key that must hold a string. After BLITZDB_OK, the caller must call bzd_found_key_end(). */
+blitzdb_status bzd_find_string(blitzdb *db, const void *key, size_t key_size, struct bzd_found_key *found);
+void bzd_found_key_end(struct bzd_found_key *found);
 
 /** The general path of blitzdb_get(). The fast path is in db_string.c. */
 blitzdb_status bzd_get_any(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,

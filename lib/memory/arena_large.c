@@ -1,6 +1,7 @@
 /** Large blocks, each of which has a region of its own. Only they can be pinned, or grow in place. */
 #include "base/invariant.h"
 #include "memory/arena_region.h"
+#include "os/mapping.h"
 
 static struct bzd_region *region_of(struct bzd_arena *arena, bzd_ref ref) {
     return bzd_region_find(arena, (uint32_t)(ref >> BZD_REF_OFFSET_BITS));
@@ -32,7 +33,8 @@ bool bzd_arena_grow(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     size = bzd_region_large_size(size);
     bzd_arena_lock(arena);
     struct bzd_region *region = region_of(arena, ref);
-    const bool fits = region->is_large && size <= region->mapped_size;
+    const bool fits =
+        region->is_large && size <= region->mapped_size && bzd_mapping_commit(region->base, size);
     if (fits) {
         BZD_ASSERT(size >= region->size && region->pin_count == 0);
         bzd_arena_count(&arena->used_bytes, size - region->size);

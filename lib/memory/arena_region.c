@@ -121,14 +121,15 @@ static void destroy_header(const struct bzd_arena *arena, struct bzd_region *reg
 
 /** Maps a region that is not entered yet; NULL: no memory. Needs no mutex. */
 static struct bzd_region *map_region(const struct bzd_arena *arena, size_t size, bool is_large,
-                                     bool is_huge) {
+                                     unsigned flags) {
+    const bool is_huge = flags == BLITZDB_MAP_HUGE;
     bool is_aligned = size >= BZD_REGION_SIZE && !(is_large && arena->large_count >= ALIGNED_MAX);
     size_t alignment = is_aligned ? BZD_REGION_SIZE : BZD_PAGE_SIZE;
     struct bzd_region *region = create_header(arena, is_large, is_huge);
     if (region == NULL)
         return NULL;
     region->size = region->mapped_size = size;
-    region->base = arena->env->map(arena->env->user, size, alignment, is_huge ? BLITZDB_MAP_HUGE : 0);
+    region->base = arena->env->map(arena->env->user, size, alignment, flags);
     if (region->base != NULL)
         return region;
     destroy_header(arena, region);
@@ -172,12 +173,13 @@ void bzd_region_drop_ready(struct bzd_arena *arena) {
 
 /** Maps a region and enters it; NULL: no memory. */
 static struct bzd_region *create_region(struct bzd_arena *arena, size_t size, bool is_large) {
+    const unsigned flags = bzd_arena_wants_huge_pages(arena) ? BLITZDB_MAP_HUGE : 0;
     struct bzd_region *region = is_large ? NULL : take_ready(arena);
     if (region == NULL)
-        region = map_region(arena, size, is_large, bzd_arena_wants_huge_pages(arena));
+        region = map_region(arena, size, is_large, flags);
     if (region == NULL && arena->ready_count > 0) {
         bzd_region_drop_ready(arena); /* This may free the memory that was missing. */
-        region = map_region(arena, size, is_large, bzd_arena_wants_huge_pages(arena));
+        region = map_region(arena, size, is_large, flags);
     }
     if (region == NULL || enter_mapped(arena, region))
         return region;
@@ -199,14 +201,18 @@ struct bzd_region *bzd_region_create_large(struct bzd_arena *arena, size_t size)
 
 struct bzd_region *bzd_region_create_growable(struct bzd_arena *arena, size_t size) {
     enum { GROWTH_FACTOR = 4 };
-    if (arena->large_count >= ALIGNED_MAX || size > SIZE_MAX / 2 / GROWTH_FACTOR)
+    /* A program's own `map` would have to provide the unused addresses as real memory. */
+    if (arena->env->map != blitzdb_env_default()->map || arena->large_count >= ALIGNED_MAX || sizeof size < 8)
         return NULL;
-    struct bzd_region *region = create_region(arena, bzd_region_large_size(size) * GROWTH_FACTOR, true);
+    size = bzd_region_large_size(size);
+    struct bzd_region *region = map_region(arena, size * GROWTH_FACTOR, true, BZD_MAP_RESERVE);
     if (region == NULL)
         return NULL;
-    /* A huge page would make the unused addresses resident. */
-    bzd_mapping_avoid_huge_pages(region->base, region->mapped_size);
-    region->size /= GROWTH_FACTOR;
+    if (!bzd_mapping_commit(region->base, size) || !enter_mapped(arena, region)) {
+        unmap_region(arena, region);
+        return NULL;
+    }
+    region->size = size;
     bzd_arena_count(&arena->held_bytes, region->size);
     return region;
 }
@@ -427,7 +433,7 @@ void bzd_arena_set_call(struct bzd_arena *arena, struct bzd_condition *call) {
 bool bzd_arena_prepare(struct bzd_arena *arena) {
     if (!bzd_arena_wants_region(arena) || !atomic_exchange(&arena->wants_region, false))
         return false;
-    struct bzd_region *region = map_region(arena, BZD_REGION_SIZE, false, true);
+    struct bzd_region *region = map_region(arena, BZD_REGION_SIZE, false, BLITZDB_MAP_HUGE);
     if (region == NULL)
         return false;
     for (size_t page = 0; page < BZD_REGION_SIZE; page += BZD_PAGE_SIZE)

@@ -98,8 +98,8 @@ size_t bzd_region_table_size(unsigned table);
 /** Maps a region for one block of `size` bytes; NULL: no memory. The mapping counts as held as a whole. */
 struct bzd_region *bzd_region_create_large(struct bzd_arena *arena, size_t size);
 /**
- * Works like bzd_region_create_large(), but maps unused addresses after the block, which do not count as
- * held. It also returns NULL if the arena has many large blocks already.
+ * Works like bzd_region_create_large(), but reserves addresses after the block, which do not count as
+ * held. It also returns NULL if addresses or mappings may be scarce.
  */
 struct bzd_region *bzd_region_create_growable(struct bzd_arena *arena, size_t size);
 /** Allocates a block that has a region of its own. The mutex is held. */

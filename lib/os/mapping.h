@@ -7,14 +7,23 @@
 #ifndef BZD_MAPPING_H
 #define BZD_MAPPING_H
 
+#include <stdbool.h>
 #include <stddef.h>
+
+/**
+ * This flag for bzd_mapping_create() reserves only addresses. They take no memory, even if the system does
+ * not overcommit or the process has locked its memory. It fails if the process has a limit on its address
+ * space.
+ */
+enum { BZD_MAP_RESERVE = 1 << 8 };
 
 /** Returns the size of a page in bytes, which is a power of two and at least 4096. */
 size_t bzd_page_size(void);
 
 /**
  * Maps at least `size` zeroed bytes at a multiple of `alignment`, which is a power of two. `flags` are
- * ::blitzdb_map_flags. Returns NULL if the system has no memory or allows no more mappings.
+ * ::blitzdb_map_flags or ::BZD_MAP_RESERVE. Returns NULL if the system has no memory or allows no more
+ * mappings.
  */
 void *bzd_mapping_create(size_t size, size_t alignment, unsigned flags);
 /** Unmaps a whole mapping. */
@@ -24,8 +33,9 @@ void bzd_mapping_destroy(void *memory, size_t size);
  * unchanged.
  */
 void bzd_mapping_discard(void *memory, size_t size);
-/** Asks the system not to use huge pages for a range. It changes no byte. */
-void bzd_mapping_avoid_huge_pages(void *memory, size_t size);
+/** Makes the first `size` bytes of a ::BZD_MAP_RESERVE mapping usable. Returns false if there is no memory.
+ */
+bool bzd_mapping_commit(void *memory, size_t size);
 /**
  * Faults in the pages that lie completely within a range, at half the cost of faulting them in one by one. It
  * changes no byte, and does nothing before Linux 5.14.

@@ -4,6 +4,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <blitzdb/env.h>
@@ -78,12 +79,12 @@ static size_t whole_pages(size_t size) {
 }
 
 /** Maps enough extra bytes to reach the alignment, and unmaps the excess at both ends. */
-static void *map_aligned(size_t size, size_t alignment) {
+static void *map_aligned(size_t size, size_t alignment, int protection) {
     const size_t page = bzd_page_size();
     const size_t slack = alignment > page ? alignment - page : 0;
     if (size > SIZE_MAX - slack)
         return NULL;
-    uint8_t *memory = mmap(NULL, size + slack, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    uint8_t *memory = mmap(NULL, size + slack, protection, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     if (memory == MAP_FAILED)
         return NULL;
     const size_t before = slack > 0 ? (0 - (uintptr_t)memory) & (alignment - 1) : 0;
@@ -94,7 +95,11 @@ static void *map_aligned(size_t size, size_t alignment) {
 
 void *bzd_mapping_create(size_t size, size_t alignment, unsigned flags) {
     const size_t whole = whole_pages(size);
-    void *memory = whole >= size ? map_aligned(whole, alignment) : NULL;
+    const bool reserves = (flags & BZD_MAP_RESERVE) != 0;
+    struct rlimit limit;
+    if (whole < size || (reserves && (getrlimit(RLIMIT_AS, &limit) != 0 || limit.rlim_cur != RLIM_INFINITY)))
+        return NULL;
+    void *memory = map_aligned(whole, alignment, reserves ? PROT_NONE : PROT_READ | PROT_WRITE);
     if (memory == NULL)
         return NULL;
     if ((flags & BLITZDB_MAP_WIPE_ON_FORK) != 0 && madvise(memory, whole, MADV_WIPEONFORK) != 0 &&
@@ -125,8 +130,8 @@ void bzd_mapping_discard(void *memory, size_t size) {
     advise_whole_pages(memory, size, MADV_DONTNEED);
 }
 
-void bzd_mapping_avoid_huge_pages(void *memory, size_t size) {
-    advise_whole_pages(memory, size, MADV_NOHUGEPAGE);
+bool bzd_mapping_commit(void *memory, size_t size) {
+    return mprotect(memory, size, PROT_READ | PROT_WRITE) == 0;
 }
 
 void bzd_mapping_prefault(void *memory, size_t size) {

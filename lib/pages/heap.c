@@ -97,7 +97,7 @@ struct bzd_head *bzd_heap_alloc_blob(struct bzd_heap *heap, unsigned arena, size
                                      bzd_ref *ref_out) {
     const size_t size = sizeof(struct bzd_head) + item_size, block_size = bzd_arena_block_size(size);
     struct bzd_spare spare = {.size = block_size};
-    if (size < SPARE_BLOB_MIN || !bzd_heap_take_spare(heap, &spare, false))
+    if (size < SPARE_BLOB_MIN || !bzd_heap_take_spare(heap, &spare, 0))
         return bzd_heap_alloc_to_fill(heap, arena, size, size, ref_out);
     *ref_out = spare.ref;
     struct bzd_head *head = bzd_heap_head(heap, spare.ref);
@@ -289,9 +289,10 @@ static bool find(struct bzd_heap *heap, size_t size, size_t most, struct bzd_spa
     return best < BZD_HEAP_SPARES;
 }
 
-bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block, bool is_growing) {
-    const bool is_generous = is_growing && heap->arenas->scarcity == BZD_UNLIMITED;
-    return find(heap, block->size, block->size + (is_generous ? block->size : block->size / 8), block);
+bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block, size_t useful_size) {
+    const size_t most = block->size + block->size / 8;
+    const bool takes_more = useful_size > most && heap->arenas->scarcity == BZD_UNLIMITED;
+    return find(heap, block->size, takes_more ? useful_size : most, block);
 }
 
 bool bzd_heap_has_spare(struct bzd_heap *heap, size_t size) {

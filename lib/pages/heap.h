@@ -135,9 +135,10 @@ void bzd_heap_collect_bytes(struct bzd_heap *heap, uint64_t bytes);
 
 /**
  * Takes a spare that has at least `block->size` bytes and at most an eighth more, and stores it in `block`.
- * Returns false if there is none. If memory is not limited, a growing value may get twice the size.
+ * Returns false if there is none. If memory is not limited, the spare may also have up to `useful_size`
+ * bytes.
  */
-bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block, bool is_growing);
+bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block, size_t useful_size);
 /** Returns true if bzd_heap_take_spare() would find a spare for a block of `size` bytes. */
 bool bzd_heap_has_spare(struct bzd_heap *heap, size_t size);
 /** Frees the oldest spare. Returns false if there is none. */

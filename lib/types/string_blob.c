@@ -36,12 +36,12 @@ static bool allocate_block(struct bzd_home home, struct bzd_spare *block, size_t
 
 /** Allocates a blob of `size` undefined bytes, of which the caller is about to write the first `written`. */
 static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, size_t size, size_t capacity,
-                                        bool *is_spare_out) {
+                                        size_t useful_size, bool *is_spare_out) {
     struct bzd_string_blob *blob;
     struct bzd_spare block = {.size = bzd_arena_block_size(sizeof *blob + capacity)};
     BZD_ASSERT(written <= size);
     BZD_ASSERT(size <= capacity);
-    *is_spare_out = bzd_heap_take_spare(home.heap, &block, capacity > size);
+    *is_spare_out = bzd_heap_take_spare(home.heap, &block, useful_size);
     if (!*is_spare_out && !allocate_block(home, &block, written, capacity > size))
         return NULL;
     blob = bzd_heap_at(home.heap, block.ref);
@@ -55,15 +55,18 @@ static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, si
 struct bzd_string_blob *bzd_string_blob_create_unfilled(struct bzd_home home, size_t size) {
     bool is_spare;
     /* The bytes may arrive slowly, so at most one region's size of a very large blob is faulted in now. */
-    return allocate(home, size < BZD_REGION_SIZE ? size : BZD_REGION_SIZE, size, size, &is_spare);
+    return allocate(home, size < BZD_REGION_SIZE ? size : BZD_REGION_SIZE, size, size, 0, &is_spare);
 }
 
 struct bzd_string_blob *bzd_string_blob_create_patched(struct bzd_home home, struct bzd_slice value,
                                                        struct bzd_patch patch, size_t capacity) {
     const size_t size = bzd_patched_size(value.size, patch);
     const bool has_gap = patch.offset > value.size;
+    /* A string that is built from large pieces will probably get a few more of them. */
+    const size_t useful_size = capacity > size && patch.bytes.size >= size / 8 ? 2 * size : 0;
     bool is_spare;
-    struct bzd_string_blob *blob = allocate(home, has_gap ? value.size : size, size, capacity, &is_spare);
+    struct bzd_string_blob *blob =
+        allocate(home, has_gap ? value.size : size, size, capacity, useful_size, &is_spare);
     if (blob == NULL)
         return NULL;
     if (value.size > 0)

@@ -77,8 +77,8 @@ static inline size_t bzd_string_blob_bytes(const struct bzd_string_blob *blob) {
  */
 bool bzd_string_blob_is_private(struct bzd_heap *heap, const struct bzd_string_blob *blob, unsigned owners);
 /**
- * Raises the capacity of a private blob without moving it, and returns whether that was possible. It is
- * possible only for a blob of over 512 KiB that was created with more capacity than bytes.
+ * Raises the capacity of a private blob without moving it, and returns whether that was possible. The blob
+ * needs a block from bzd_arena_alloc_growable() for that.
  */
 bool bzd_string_blob_grow(struct bzd_heap *heap, struct bzd_string_blob *blob, size_t capacity);
 /** Patches a private blob that has the capacity for it. */

@@ -1,13 +1,14 @@
 /*
  * A partial write copies the whole string once in these cases:
  *
- * - The string outgrows its allocation. The new allocation has 25 % spare room, and less above 1 MiB. Above
- *   512 KiB it can also grow in place, to four times its size.
+ * - The string outgrows its allocation. The new allocation has 25 % spare room, and less above 1 MiB.
  * - The string is pinned, or is shared with a copy, a running query or a running snapshot.
  * - A transaction has renamed the string, and still holds it under the old name for a rollback.
  * - The write changes a unique field of an indexed struct.
  * - An optimistic transaction writes the string many times, or writes a string that a secondary index covers
  *   and then pauses.
+ *
+ * An allocation of over 512 KiB can usually be extended to four times its size without a copy.
  */
 #include "write/patch.h"
 

@@ -2,6 +2,7 @@
 #include "write/core.h" /* before the fixture, whose `db` its parameters would shadow */
 
 #include <errno.h>
+#include <sys/resource.h>
 
 #include "db_fixture.h"
 
@@ -10,7 +11,32 @@
 
 enum { KIB = 1024, MIB = 1024 * KIB, LARGE = 600 * KIB, PIECE = 100 * KIB };
 
-TestSuite(large_blocks, .init = fixture_open, .fini = fixture_close);
+/** Returns options with the simulated disk and the system's mappings. Only those can grow in place. */
+static blitzdb_options system_options(void) {
+    static blitzdb_env env;
+    blitzdb_options options = fixture_options();
+    env = *options.env;
+    env.map = NULL;
+    env.unmap = env.discard = NULL;
+    options.env = &env;
+    return options;
+}
+
+static void open_with_system_mappings(void) {
+    disk = mem_env_create(1);
+    const blitzdb_options options = system_options();
+    db = fixture_open_with(&options);
+}
+
+TestSuite(large_blocks, .init = open_with_system_mappings, .fini = fixture_close);
+
+/** Counts the regions that the heap has mapped or unmapped. */
+static uint64_t mapping_count(void) {
+    uint64_t count = 0;
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
+        count += bzd_arena_mappings(&db->core->store.heap.arenas[i]);
+    return count;
+}
 
 /** Returns up to LARGE bytes that are all `byte`. They are valid until the next call. */
 static const char *all(int byte) {
@@ -60,10 +86,9 @@ Test(large_blocks, a_string_is_copied_only_when_it_has_quadrupled) {
     }
     cr_assert_eq(copies, 1);
 
-    blitzdb_options options = fixture_options();
-    const uint64_t mappings = mem_env_calls(disk, MEM_CALL_MAP);
+    const blitzdb_options options = system_options();
     fixture_reopen(&options);
-    cr_assert_lt(mem_env_calls(disk, MEM_CALL_MAP) - mappings, 10);
+    cr_assert_lt(mapping_count(), 8);
     const blitzdb_view_entry entry = entry_of(db);
     cr_assert_eq(entry.value_size, LARGE + PIECES * PIECE);
     for (int i = 0; i < PIECES; i++)
@@ -109,15 +134,45 @@ Test(large_blocks, growth_respects_the_memory_limit) {
     cr_assert_eq(entry_of(db).value_size, LARGE);
 }
 
-Test(large_blocks, a_string_grows_without_the_unused_addresses_if_they_are_refused) {
-    OK(blitzdb_set(db, T("k"), all('.'), LARGE));
-    mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_MAP, .nth = 1, .error = ENOMEM});
-    for (size_t pieces = 1; pieces <= 3; pieces++) {
-        const void *before = entry_of(db).value;
-        OK(blitzdb_append(db, T("k"), all('x'), LARGE, NULL));
-        cr_assert_eq(entry_of(db).value == before, pieces == 3);
-        cr_assert(has_only(entry_of(db).value, pieces * LARGE, LARGE, 'x'));
+/** Appends to a growing string, and returns true if that did not move it. */
+static bool grows_in_place(void) {
+    const void *before = set_growing();
+    OK(blitzdb_append(db, T("k"), all('x'), LARGE, NULL));
+    const void *after = entry_of(db).value;
+    cr_assert(has_only(after, 0, LARGE, '.') && has_only(after, LARGE, LARGE, 'x'));
+    OK(blitzdb_flush_all(db));
+    return after == before;
+}
+
+Test(large_blocks, no_addresses_are_reserved_if_they_may_be_scarce) {
+    cr_assert(grows_in_place());
+    cr_assert_eq(setrlimit(RLIMIT_AS, &(struct rlimit){(rlim_t)1 << 60, RLIM_INFINITY}), 0);
+    cr_assert_not(grows_in_place());
+    cr_assert_eq(setrlimit(RLIMIT_AS, &(struct rlimit){RLIM_INFINITY, RLIM_INFINITY}), 0);
+
+    const blitzdb_options own_map = fixture_options();
+    fixture_reopen(&own_map);
+    cr_assert_not(grows_in_place());
+}
+
+Test(large_blocks, a_failed_allocation_leaves_the_string_as_it_was) {
+    for (uint64_t nth = 1; nth <= 4; nth++) {
+        OK(blitzdb_set(db, T("k"), all('.'), LARGE));
+        mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ALLOC, .nth = nth, .error = ENOMEM});
+        const blitzdb_status status = blitzdb_append(db, T("k"), all('x'), LARGE, NULL);
+        mem_env_disarm(disk);
+        cr_assert(status == BLITZDB_OK || status == BLITZDB_NO_MEMORY);
+        cr_assert_eq(entry_of(db).value_size, status == BLITZDB_OK ? 2 * LARGE : LARGE);
+        OK(blitzdb_flush_all(db));
     }
+}
+
+Test(large_blocks, a_short_append_does_not_take_a_much_larger_block) {
+    OK(blitzdb_set(db, T("k"), all('.'), PIECE));
+    OK(blitzdb_set(db, T("other"), all('.'), 2 * (size_t)PIECE - 5000));
+    OK(del_text(db, "other"));
+    OK(blitzdb_append(db, T("k"), all('x'), 5000, NULL));
+    cr_assert_lt(data_bytes(), PIECE * 3 / 2);
 }
 
 static void build_and_delete(void) {
@@ -129,9 +184,9 @@ static void build_and_delete(void) {
 Test(large_blocks, strings_that_are_built_in_turn_reuse_their_blocks) {
     for (int i = 0; i < 3; i++)
         build_and_delete();
-    const uint64_t mappings = mem_env_calls(disk, MEM_CALL_MAP);
+    const uint64_t mappings = mapping_count();
     build_and_delete();
-    cr_assert_eq(mem_env_calls(disk, MEM_CALL_MAP), mappings);
+    cr_assert_eq(mapping_count(), mappings);
 }
 
 /* -- Pinned strings ---------------------------------------------------------------------------------- */

@@ -102,8 +102,7 @@ Test(patch, bad_input_changes_nothing) {
     cr_assert_eq(blitzdb_get_range(db, T("h"), 0, NULL, 0, &size), BLITZDB_WRONG_TYPE);
     cr_assert_eq(blitzdb_get_range(db, T("k"), 0, NULL, 1, &size), BLITZDB_INVALID);
     cr_assert_eq(blitzdb_format_limit(db, 5), BLITZDB_INVALID);
-    mem_env_fail(disk,
-                 &(struct mem_env_fault){.call = MEM_CALL_MAP, .nth = 1, .error = ENOMEM, .for_good = true});
+    mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_MAP, .nth = 1, .error = ENOMEM});
     cr_assert_eq(blitzdb_set_range(db, T("k"), LARGE, T("x"), NULL), BLITZDB_NO_MEMORY);
 
     cr_assert_str_eq(get_text(db, "k"), "text");
