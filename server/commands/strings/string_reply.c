@@ -32,15 +32,21 @@ static bool may_pin(const struct bzs_server *server, int64_t counted_bytes) {
            (total <= PINNED_BYTES_MAX && (limit == 0 || total <= limit / MEMORY_LIMIT_DIVISOR));
 }
 
-/** Returns false if the reply must be in one piece, because a script parses it or it is copied later. */
-static bool is_sent_as_it_is(const struct bzs_call *call) {
-    return !call->session->in_script && call->session->background == NULL;
+/**
+ * Replies with bytes that stay where they are. Nothing is sent during a transaction, and each of its commands
+ * can keep another version of a string alive, so these bytes count toward the limit of the reply there.
+ */
+static void reply_kept(struct bzs_call *call, const void *data, size_t size, void (*release)(void *owner),
+                       void *owner) {
+    call->reply->failed |=
+        call->session->in_exec && bzs_reply_pending(call->reply) + size > BZS_REPLY_SIZE_MAX;
+    bzs_reply_bulk_kept(call->reply, data, size, release, owner);
 }
 
 bool bzs_string_reply_pinned(struct bzs_call *call, const blitzdb_view_entry *entry) {
     const int64_t counted_bytes = entry->value_size <= COUNTED_MAX ? (int64_t)entry->value_size : 0;
     struct pinned_string *string =
-        is_sent_as_it_is(call) && may_pin(call->server, counted_bytes) ? malloc(sizeof(*string)) : NULL;
+        !call->session->in_script && may_pin(call->server, counted_bytes) ? malloc(sizeof(*string)) : NULL;
 
     if (string == NULL || blitzdb_view_pin(call->db, entry, &string->pinned) != BLITZDB_OK) {
         free(string);
@@ -49,7 +55,7 @@ bool bzs_string_reply_pinned(struct bzs_call *call, const blitzdb_view_entry *en
     string->server = call->server;
     string->counted_bytes = counted_bytes;
     call->server->pinned_bytes += counted_bytes;
-    bzs_reply_bulk_kept(call->reply, entry->value, entry->value_size, release_string, string);
+    reply_kept(call, entry->value, entry->value_size, release_string, string);
     return true;
 }
 
@@ -67,7 +73,7 @@ static void release_copy(void *owner) {
 
 void bzs_string_reply_and_free(struct bzs_call *call, void *data, size_t size) {
     struct copied_string *string =
-        size > BZS_STRING_REPLY_COPIED_MAX && is_sent_as_it_is(call) ? malloc(sizeof(*string)) : NULL;
+        size > BZS_STRING_REPLY_COPIED_MAX && !call->session->in_script ? malloc(sizeof(*string)) : NULL;
 
     if (string == NULL) {
         bzs_reply_bulk(call->reply, data, size);
@@ -75,5 +81,5 @@ void bzs_string_reply_and_free(struct bzs_call *call, void *data, size_t size) {
         return;
     }
     *string = (struct copied_string){call->server->db, data};
-    bzs_reply_bulk_kept(call->reply, data, size, release_copy, string);
+    reply_kept(call, data, size, release_copy, string);
 }

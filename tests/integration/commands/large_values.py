@@ -187,6 +187,13 @@ def a_script_gets_whole_replies(client, observer):
         expect(client.ask("EXEC")[:3] == [b"OK", [VALUE, VALUE], VALUE[1:]], "the replies beside %s" % other[0])
 
 
+def a_transaction_cannot_pin_more_than_the_reply_limit(client, observer):
+    observer.ask("SET", "k", VALUE * 8)
+    client_id = client.ask("CLIENT", "ID")
+    client.connection.sendall(encode("MULTI") + encode("GET", "k") * 140 + encode("EXEC"))
+    until(lambda: not observer.ask("CLIENT", "LIST", "ID", client_id), "the client is dropped")
+
+
 def an_unread_reply_holds_little_of_the_limit(client, observer):
     values = [VALUE[number:number + 200000] for number in range(200)]
     for number, value in enumerate(values):
@@ -232,7 +239,7 @@ def an_unread_reply_pins_its_values(client, observer):
 CASES = [every_command_stores_the_value, the_request_may_be_cut_anywhere, a_disconnection_frees_the_buffer,
          a_refusal_frees_the_buffer, a_delayed_command_keeps_its_value, mset_stores_several_values,
          the_input_limit_counts_all_values, a_transaction_takes_over_the_buffers, a_script_gets_whole_replies,
-         an_unread_reply_holds_little_of_the_limit,
+         a_transaction_cannot_pin_more_than_the_reply_limit, an_unread_reply_holds_little_of_the_limit,
          unread_replies_cannot_fill_a_small_limit, an_unread_reply_pins_its_values]
 
 
