@@ -60,10 +60,11 @@ struct bzd_string_blob *bzd_string_blob_create_unfilled(struct bzd_home home, si
 
 struct bzd_string_blob *bzd_string_blob_create_patched(struct bzd_home home, struct bzd_slice value,
                                                        struct bzd_patch patch, size_t capacity) {
+    enum { LARGE_PIECE = 8 * 1024 };
     const size_t size = bzd_patched_size(value.size, patch);
     const bool has_gap = patch.offset > value.size;
-    /* A string that is built from large pieces will probably get a few more of them. */
-    const size_t useful_size = capacity > size && patch.bytes.size >= size / 8 ? 2 * size : 0;
+    /* A string that is built from large pieces will probably fill a much larger spare block. */
+    const size_t useful_size = capacity > size && patch.bytes.size >= LARGE_PIECE ? 2 * capacity : 0;
     bool is_spare;
     struct bzd_string_blob *blob =
         allocate(home, has_gap ? value.size : size, size, capacity, useful_size, &is_spare);
