@@ -45,8 +45,7 @@ static void reply_kept(struct bzs_call *call, const void *data, size_t size, voi
 
 bool bzs_string_reply_pinned(struct bzs_call *call, const blitzdb_view_entry *entry) {
     const int64_t counted_bytes = entry->value_size <= COUNTED_MAX ? (int64_t)entry->value_size : 0;
-    struct pinned_string *string =
-        !call->session->in_script && may_pin(call->server, counted_bytes) ? malloc(sizeof(*string)) : NULL;
+    struct pinned_string *string = may_pin(call->server, counted_bytes) ? malloc(sizeof(*string)) : NULL;
 
     if (string == NULL || blitzdb_view_pin(call->db, entry, &string->pinned) != BLITZDB_OK) {
         free(string);
@@ -72,8 +71,7 @@ static void release_copy(void *owner) {
 }
 
 void bzs_string_reply_and_free(struct bzs_call *call, void *data, size_t size) {
-    struct copied_string *string =
-        size > BZS_STRING_REPLY_COPIED_MAX && !call->session->in_script ? malloc(sizeof(*string)) : NULL;
+    struct copied_string *string = size > BZS_STRING_REPLY_COPIED_MAX ? malloc(sizeof(*string)) : NULL;
 
     if (string == NULL) {
         bzs_reply_bulk(call->reply, data, size);

@@ -177,7 +177,7 @@ def a_transaction_takes_over_the_buffers(client, observer):
 
 def a_script_gets_whole_replies(client, observer):
     """A transaction with an administrative command runs its script without a rollback."""
-    script = "return {redis.call('GET', 'k'), redis.call('GETSET', 'k', ARGV[1])}"
+    script = "return {redis.call('MGET', 'k')[1], redis.call('GETSET', 'k', ARGV[1])}"
     for other in ("PING",), ("CONFIG", "SET", "maxmemory", 0):
         client.ask("MULTI")
         ask_in_parts(client, observer, "SET", "k", VALUE)
