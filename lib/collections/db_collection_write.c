@@ -37,8 +37,6 @@ static blitzdb_status add_one(struct bzd_editing *editing, const struct bzd_requ
     struct bzd_found found;
     const blitzdb_element *old =
         type->find != NULL ? bzd_editing_find(editing, bzd_element_name(&element), &found) : NULL;
-    if (editing->value.trees->root == 0 && type->room != NULL)
-        found.room = type->room(request->elements + index + 1, request->count - index - 1);
     if (old != NULL && (request->flags & BLITZDB_KEEP_EXPIRY) != 0)
         element.expire_at_ms = old->expire_at_ms;
     if (!isnan(element.score) && !bzd_conditions_allow(request->flags, old, element.score))
@@ -61,7 +59,7 @@ blitzdb_status bzd_run_add(struct bzd_editing *editing, const struct bzd_request
         return status;
     struct bzd_load load = {.elements = request->elements, .count = request->count};
     status = BLITZDB_OK;
-    if (request->count > 1 && (request->flags & BLITZDB_ONLY_EXISTING) == 0)
+    if ((request->flags & BLITZDB_ONLY_EXISTING) == 0)
         status = bzd_editing_load(editing, &load);
     for (size_t i = 0; i < request->count && load.taken < load.count && status == BLITZDB_OK; i++)
         if (!bzd_load_has_taken(&load, i))

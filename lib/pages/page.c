@@ -391,7 +391,7 @@ bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bz
         flags |= items[i].deadline_ms != 0 ? BZD_HAS_DEADLINES : 0u;
     }
     bzd_ref ref;
-    struct bzd_page *page = allocate(home, size + items->room, &ref);
+    struct bzd_page *page = allocate(home, size, &ref);
     if (page == NULL)
         return 0;
     write_head(page, flags, count, size);

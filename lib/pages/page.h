@@ -17,7 +17,6 @@ struct bzd_item {
     struct bzd_slice parts[3];
     uint32_t hash;       /**< used in a hashed tree; its lowest byte is the tag */
     bool needs_blob;     /**< The item is put into a blob even if it would fit into the page. */
-    uint16_t room;       /**< extra bytes for later items, if this is the first item of its tree */
     int64_t deadline_ms; /**< 0 if there is none */
     /**
      * If this is not NULL, the item shares the blob of this stub, and `parts` is not copied. The page takes a

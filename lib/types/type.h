@@ -30,8 +30,6 @@ struct bzd_decoded {
 
 /** The result of a search for a name. */
 struct bzd_found {
-    /** Extra room for the items of an insert (see ::bzd_item). A type that uses it sets it to 0 in `find`. */
-    uint32_t room;
     bool is_there; /**< The name exists, although its element may have expired. */
     uint32_t hash;
     struct bzd_decoded it;
@@ -68,8 +66,6 @@ struct bzd_type {
      * in a CUT of more than one element.
      */
     blitzdb_status (*apply)(struct bzd_tree *trees, const struct bzd_edit *edit, struct bzd_found *found);
-    /** Returns the bytes that a new collection reserves for the elements after its first. It may be NULL. */
-    uint32_t (*room)(const blitzdb_element elements[], size_t count);
     /** Adds the elements of a bulk load to the trees; see value_load.h. It may be NULL. */
     blitzdb_status (*load)(struct bzd_tree *trees, struct bzd_load *load);
     /**

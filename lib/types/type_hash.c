@@ -51,7 +51,6 @@ static int64_t deadline_of_item(struct bzd_slice item) {
 static void find_hashed(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_found *out) {
     struct bzd_place *place = out->places;
     out->is_there = false;
-    out->room = 0;
     bzd_place_at_hash(place, tree, out->hash);
     for (unsigned i = 0; !out->is_there && bzd_place_match(place, i, out->hash); i = place->index + 1) {
         out->it.element = element_of(bzd_place_item(place));
@@ -77,19 +76,6 @@ struct bzd_slice bzd_type_hash_value(struct bzd_heap *heap, const uint8_t *entry
     return bzd_slice_of(NULL, 0);
 }
 
-/** Returns the bytes that these fields take in a page, or 0 if they are too large to reserve room for. */
-static uint32_t room_for(const blitzdb_element fields[], size_t count) {
-    enum { ROOM_MAX = 512, BESIDE_FIELD = 3, FIELD_MAX = 240 /* a field up to this size fits in a page */ };
-    size_t room = 0;
-    for (size_t i = 0; i < count; i++) {
-        const size_t size = fields[i].size + fields[i].value_size;
-        room += BESIDE_FIELD + size;
-        if (size > FIELD_MAX || room > ROOM_MAX)
-            return 0;
-    }
-    return (uint32_t)room;
-}
-
 /** Writes the header of an item, which precedes the field's name. */
 static inline struct bzd_slice front_of(const blitzdb_element *element, bool has_expiry,
                                         uint8_t front[BZD_FRONT_SIZE]) {
@@ -113,7 +99,6 @@ static blitzdb_status put(struct bzd_tree *tree, const blitzdb_element *element,
     uint8_t front[BZD_FRONT_SIZE];
     struct bzd_item item = bzd_type_hash_item(element, front);
     item.hash = found->hash;
-    item.room = (uint16_t)found->room;
     blitzdb_status status = found->is_there ? bzd_tree_replace(tree, found->places, &item)
                                             : bzd_tree_insert(tree, found->places, &item);
     if (status == BLITZDB_OK && bzd_outgrows_compact(tree, BLITZDB_TYPE_HASH, 0, element))
@@ -164,5 +149,4 @@ const struct bzd_type bzd_type_hash = {
     .find = find,
     .apply = apply,
     .load = load_all,
-    .room = room_for,
 };

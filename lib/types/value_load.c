@@ -2,11 +2,7 @@
 
 #include <math.h>
 
-/*
- * Below LOAD_COUNT_MIN elements, adding them one by one to an empty collection is faster. LOAD_COUNT_MAX
- * keeps the number of elements within what a tree can count.
- */
-enum { LOAD_COUNT_MIN = 8, LOAD_COUNT_MAX = INT32_MAX };
+enum { LOAD_COUNT_MAX = INT32_MAX }; /* This keeps the number of elements within what a tree can count. */
 
 static bool has_element(const struct bzd_value *value, const blitzdb_element *element) {
     struct bzd_found found;
@@ -16,8 +12,7 @@ static bool has_element(const struct bzd_value *value, const blitzdb_element *el
 
 static bool can_load(const struct bzd_value *value, const struct bzd_load *load) {
     const struct bzd_type *type = value->type;
-    if (load->count < (value->trees->root == 0 ? LOAD_COUNT_MIN : 2) || type->load == NULL ||
-        load->count + bzd_value_count(value) > LOAD_COUNT_MAX)
+    if (load->count < 2 || type->load == NULL || load->count + bzd_value_count(value) > LOAD_COUNT_MAX)
         return false;
     if (type->shapes->starts_compact &&
         (bzd_tree_is_compact(value->trees) || bzd_tree_is_intset(value->trees)))
@@ -135,18 +130,22 @@ blitzdb_status bzd_value_load(struct bzd_value *value, struct bzd_load *load) {
     return status;
 }
 
-/** Returns true if few elements would share each page of a hash or set, so that a load would be slower. */
+/**
+ * Returns true if single puts are faster than a load. That is the case for a few elements in an existing
+ * collection, and if few elements would share each page of a hash or set.
+ */
 static bool is_sparse(const struct bzd_value *value, size_t count) {
-    enum { ELEMENTS_FOR_PUT = 16 };
-    return value->trees->shape->is_hashed && count < bzd_value_count(value) / ELEMENTS_FOR_PUT;
+    enum { FEW_PUTS = 8, ELEMENTS_FOR_PUT = 16 };
+    return value->trees->root != 0 &&
+           (count < FEW_PUTS ||
+            (value->trees->shape->is_hashed && count < bzd_value_count(value) / ELEMENTS_FOR_PUT));
 }
 
 blitzdb_status bzd_value_put_all(struct bzd_value *value, const blitzdb_element elements[], size_t count) {
     const struct bzd_type *type = value->type;
     struct bzd_load load = {.elements = elements, .count = count, .takes_expiring = value->trees->root == 0};
     struct bzd_edit put = {.kind = BZD_EDIT_PUT};
-    blitzdb_status status =
-        count < LOAD_COUNT_MIN || is_sparse(value, count) ? BLITZDB_OK : bzd_value_load_begin(value, &load);
+    blitzdb_status status = is_sparse(value, count) ? BLITZDB_OK : bzd_value_load_begin(value, &load);
     if (status == BLITZDB_OK && load.taken > 0)
         status = bzd_value_load(value, &load);
     for (size_t i = 0; i < count && load.taken < count && status == BLITZDB_OK; i++) {
@@ -156,8 +155,6 @@ blitzdb_status bzd_value_put_all(struct bzd_value *value, const blitzdb_element 
         put.element = elements[i];
         if (type->find != NULL)
             type->find(value->trees, bzd_element_name(&elements[i]), &found);
-        if (value->trees->root == 0 && type->room != NULL)
-            found.room = type->room(elements + 1, count - 1);
         status = type->apply(value->trees, &put, &found);
     }
     bzd_value_load_end(value, &load);
