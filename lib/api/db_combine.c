@@ -1,7 +1,8 @@
 /**
  * Unions, intersections and differences of sets and sorted sets. The members of the result are collected in
  * an array, which is then bulk loaded, or is passed to the caller if it has no target. A stored result that
- * is close to one large source is instead made by editing a copy of that source.
+ * is close to one large source is instead made by editing a copy of that source. Small sets of integers are
+ * combined as arrays of numbers.
  */
 #include <math.h>
 #include <stdlib.h>
@@ -10,7 +11,7 @@
 #include "base/struct_size.h"
 #include "collections/members.h"
 #include "collections/rank_range.h"
-#include "pages/intset.h"
+#include "types/integer_set.h"
 #include "types/type_sorted_set.h"
 #include "types/value_replay.h"
 
@@ -43,6 +44,11 @@ struct combining {
 
 static bool has_scores(const struct bzd_value *value) {
     return (value->type->parts & BZD_PART_SCORE) != 0;
+}
+
+/** Returns false if the caller wants only the number of members. */
+static bool wants_members(const struct combining *job) {
+    return job->see != NULL || job->options.target != NULL;
 }
 
 static double or_zero(double score) {
@@ -107,8 +113,7 @@ static int sift(void *user, const blitzdb_element *element) {
     }
     const blitzdb_element member = {
         .data = element->data, .size = element->size, .score = has_scores(job->result) ? score : 0};
-    const bool is_wanted = job->see != NULL || job->options.target != NULL;
-    const int status = is_wanted ? bzd_members_append(&job->members, &member) : BLITZDB_OK;
+    const int status = wants_members(job) ? bzd_members_append(&job->members, &member) : BLITZDB_OK;
     return status == BLITZDB_OK && ++job->length == job->options.limit ? ENOUGH : status;
 }
 
@@ -124,8 +129,8 @@ static int show_all(const struct bzd_value *value, blitzdb_element_fn see, void 
 static int sift_all(struct combining *job) {
     const struct bzd_value *value = job->sources->value;
     const uint64_t count = bzd_value_count(value);
-    const bool scatters = job->options.limit != 0 && job->see == NULL && job->options.target == NULL &&
-                          value->type == &bzd_type_sorted_set;
+    const bool scatters =
+        job->options.limit != 0 && !wants_members(job) && value->type == &bzd_type_sorted_set;
     const uint64_t length = scatters ? SCATTERED_RUN : count + 1, runs = (count + length - 1) / length;
     int answer = 0;
     /* Each pass takes the runs halfway between those of the earlier passes, so no large gap stays unvisited.
@@ -171,11 +176,12 @@ static int sift_item(void *job, struct bzd_slice item) {
 }
 
 /**
- * Returns true if a set can be read in the order of its hashes. That fails only for a compact set of several
- * pages, which is in insertion order.
+ * Returns true if a set can be read in the order of its hashes. That fails for an intset, and for a compact
+ * set of several pages, which is in insertion order.
  */
 static bool has_hash_order(const struct bzd_value *set) {
-    return !bzd_tree_is_compact(set->trees) || bzd_node_at(set->trees->home.heap, set->trees->root) == NULL;
+    return !bzd_tree_is_intset(set->trees) &&
+           (!bzd_tree_is_compact(set->trees) || bzd_node_at(set->trees->home.heap, set->trees->root) == NULL);
 }
 
 /**
@@ -347,6 +353,51 @@ static int sift_sources(struct combining *job) {
     return answer == 0 ? sift_all(job) : answer;
 }
 
+/**
+ * Computes a set without scores as an array of integers. The array starts with the first source or, for a
+ * union, with all sources. Returns false if they do not fit, or if the result could have other members than
+ * integers.
+ */
+static bool combine_integers(const struct combining *job, struct bzd_integer_set *set) {
+    const bool intersects = job->options.kind == BLITZDB_INTERSECTION;
+    const bool needs_only_integers =
+        intersects && job->count > 1 && bzd_tree_is_intset(job->sources[1].value->trees);
+    const size_t appended = job->options.kind == BLITZDB_UNION ? job->count : 1;
+    bzd_integer_set_init(set);
+    for (size_t i = 0; i < appended; i++)
+        if (!bzd_integer_set_append(set, job->sources[i].value->trees, needs_only_integers))
+            return false;
+    for (size_t i = appended; i < job->count; i++)
+        bzd_integer_set_filter(set, job->sources[i].value->trees, intersects,
+                               i + 1 == job->count ? job->options.limit : 0);
+    bzd_integer_set_sort(set);
+    return true;
+}
+
+/**
+ * Collects the members of a result that combine_integers() can compute, and otherwise returns BUSY. If the
+ * result is stored as an intset, it is built at once, and no members are collected.
+ */
+static __attribute__((noinline)) int collect_integers(struct combining *job) {
+    struct bzd_integer_set set;
+    bool is_compact;
+    if (has_scores(job->result) || (job->count == 1 && job->options.limit != 0) ||
+        (!wants_members(job) && goes_by_pages(job)) || !combine_integers(job, &set))
+        return BLITZDB_BUSY;
+    job->length = job->members.expected_count = set.count;
+    if (job->options.target != NULL &&
+        bzd_integer_set_suits_intset(job->members.heap, set.count, &is_compact))
+        return bzd_intset_create(job->result->trees, set.numbers, set.count, is_compact) ? 0
+                                                                                         : BLITZDB_NO_MEMORY;
+    int answer = 0;
+    for (unsigned i = 0; wants_members(job) && i < set.count && answer == 0; i++) {
+        char text[BZD_INTEGER_TEXT_MAX];
+        const blitzdb_element member = {.data = text, .size = bzd_format_integer(set.numbers[i], text)};
+        answer = bzd_members_append(&job->members, &member);
+    }
+    return answer;
+}
+
 /** Builds the result, or only collects its members if there is no target. */
 static int compute(struct combining *job) {
     const bool is_union = job->options.kind == BLITZDB_UNION;
@@ -354,7 +405,9 @@ static int compute(struct combining *job) {
     if (is_close_to(job, base))
         return copy_base(job, base) == BLITZDB_OK ? edit_copy(job, base) : BLITZDB_NO_MEMORY;
     job->members.expected_count = is_union ? bzd_value_count(base->value) : 0;
-    const int answer = is_union ? show_sources(job, NULL, unite) : sift_sources(job);
+    int answer = collect_integers(job);
+    if (answer == BLITZDB_BUSY)
+        answer = is_union ? show_sources(job, NULL, unite) : sift_sources(job);
     bzd_members_deinit(&job->table);
     return answer >= 0 && job->options.target != NULL ? bzd_members_store(&job->members, job->result)
                                                       : answer;

@@ -1,7 +1,5 @@
 #include "pages/intset.h"
 
-#include "pages/integer_item.h"
-
 /**
  * Returns the size of the array of distances. It is rounded up to whole 8-byte words, plus one word, so that
  * an 8-byte load of the last distance stays inside it.
@@ -38,8 +36,8 @@ static struct bzd_intset *allocate(struct bzd_tree *tree, unsigned flags, unsign
     return set;
 }
 
-/** Sorts with Shellsort and the gaps 121, 40, 13, 4 and 1, which needs no memory. */
-static void sort(int64_t numbers[], unsigned count) {
+/* This is Shellsort with the gaps 121, 40, 13, 4 and 1. */
+void bzd_intset_sort(int64_t numbers[], unsigned count) {
     for (unsigned gap = 121; gap > 0; gap /= 3)
         for (unsigned i = gap; i < count; i++) {
             const int64_t number = numbers[i];
@@ -56,7 +54,7 @@ bool bzd_intset_create(struct bzd_tree *tree, int64_t numbers[], unsigned count,
             continue;
         if (is_compact)
             return false;
-        sort(numbers, count);
+        bzd_intset_sort(numbers, count);
     }
     /*
      * The frame (the range of integers that the base and the width can represent) leaves room at both ends,
@@ -158,37 +156,4 @@ void bzd_intset_remove(struct bzd_tree *tree, unsigned rank) {
     } else if (sizeof *set + distances_size(set->head.size, set->width) < set->block_size * 3u / 4) {
         (void)resize(tree, set->head.size); /* If memory runs out, the intset keeps its block. */
     }
-}
-
-/** Passes the integers that two intsets have in common to `see`, by walking both in order. */
-static int show_merged(const struct bzd_page *page, const struct bzd_page *other,
-                       int (*see)(void *user, struct bzd_slice item), void *user) {
-    uint8_t item[BZD_INTEGER_ITEM_MAX];
-    int answer = 0;
-    for (unsigned here = 0, there = 0; answer == 0 && here < page->head.size && there < other->head.size;) {
-        const int64_t number = bzd_intset_at(page, here), other_number = bzd_intset_at(other, there);
-        here += number <= other_number;
-        there += number >= other_number;
-        if (number == other_number)
-            answer = see(user, bzd_item_of_integer(number, item));
-    }
-    return answer;
-}
-
-int bzd_intset_show_common(const struct bzd_tree *intset, const struct bzd_tree *other,
-                           int (*see)(void *user, struct bzd_slice item), void *user) {
-    const struct bzd_page *page = bzd_heap_at(intset->home.heap, intset->root);
-    struct bzd_place place;
-    int answer = 0;
-    bzd_place_at_rank(&place, other, 0);
-    if (bzd_page_is_intset(place.page))
-        return show_merged(page, place.page, see, user);
-    do {
-        const struct bzd_slice item = bzd_place_item(&place);
-        bool is_common = false;
-        if (bzd_item_is_integer(item))
-            (void)bzd_intset_rank(page, bzd_item_integer(item), &is_common);
-        answer = is_common ? see(user, item) : 0;
-    } while (answer == 0 && bzd_place_step(&place, false));
-    return answer;
 }

@@ -16,6 +16,9 @@
 /** An intset is created only for at least BZD_INTSET_MIN integers, and holds at most BZD_INTSET_MAX. */
 enum { BZD_INTSET_MIN = 16, BZD_INTSET_MAX = 512 };
 
+/** Sorts up to BZD_INTSET_MAX numbers without allocating memory. */
+void bzd_intset_sort(int64_t numbers[], unsigned count);
+
 /**
  * Replaces a tree, which may be empty, with an intset of distinct integers, and sorts `numbers`. A compact
  * set must keep its insertion order, so with `is_compact` the integers must already be ascending. Returns
@@ -28,9 +31,5 @@ unsigned bzd_intset_rank(const struct bzd_page *page, int64_t number, bool *is_t
 blitzdb_status bzd_intset_insert(struct bzd_tree *tree, unsigned rank, int64_t number);
 /** Removes an integer from an unshared intset. */
 void bzd_intset_remove(struct bzd_tree *tree, unsigned rank);
-
-/** Works like bzd_tree_show_common() for an intset and any other set. */
-int bzd_intset_show_common(const struct bzd_tree *intset, const struct bzd_tree *other,
-                           int (*see)(void *user, struct bzd_slice item), void *user);
 
 #endif

@@ -53,8 +53,8 @@ bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms);
 
 /**
  * Passes to `see` each item that two hashed trees of the same shape have in common. It stops when `see`
- * returns a value other than 0, and returns that value. Neither tree may be empty, or be compact with more
- * than one page. It reads both trees completely.
+ * returns a value other than 0, and returns that value. Neither tree may be empty, be an intset, or be
+ * compact with more than one page. It reads both trees completely.
  */
 int bzd_tree_show_common(const struct bzd_tree *tree, const struct bzd_tree *other,
                          int (*see)(void *user, struct bzd_slice item), void *user);

@@ -2,7 +2,6 @@
  * Finds the items that two hashed trees share. Both are ordered by the same hash, so they are compared page
  * by page.
  */
-#include "pages/intset.h"
 #include "pages/tree.h"
 
 /** The items of a page, chained by tag. A link is an index plus 1. */
@@ -56,10 +55,6 @@ int bzd_tree_show_common(const struct bzd_tree *tree, const struct bzd_tree *oth
     struct bzd_place here, there;
     struct tag_lookup tag_lookup;
     int answer = 0;
-    if (bzd_tree_is_intset(other))
-        return bzd_intset_show_common(other, tree, see, user);
-    if (bzd_tree_is_intset(tree))
-        return bzd_intset_show_common(tree, other, see, user);
     bzd_place_at_rank(&here, tree, 0);
     bzd_place_at_rank(&there, other, 0);
     do {

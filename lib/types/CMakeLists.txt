@@ -7,6 +7,7 @@ target_sources(
             edit.c
             type_hash.c
             type_list.c
+            integer_set.c
             type_set.c
             name_index.c
             type_sorted_set.c

@@ -7,7 +7,7 @@
  * page.
  */
 #include "pages/integer_item.h"
-#include "pages/intset.h"
+#include "types/integer_set.h"
 #include "types/load.h"
 
 void bzd_type_decode_name(struct bzd_slice item, struct bzd_decoded *out) {
@@ -43,17 +43,10 @@ static void find(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_
 
 /** Turns a set into an intset if it has only integers, and returns whether it did. */
 static __attribute__((noinline)) bool to_intset(struct bzd_tree *tree, bool is_compact) {
-    int64_t numbers[BZD_INTSET_MAX];
-    struct bzd_place place;
-    unsigned count = 0;
-    bzd_place_at_rank(&place, tree, 0);
-    do {
-        const struct bzd_slice item = bzd_place_item(&place);
-        if (count == BZD_INTSET_MAX || !bzd_item_is_integer(item))
-            return false;
-        numbers[count++] = bzd_item_integer(item);
-    } while (bzd_place_step(&place, false));
-    return bzd_intset_create(tree, numbers, count, is_compact);
+    struct bzd_integer_set set;
+    bzd_integer_set_init(&set);
+    return bzd_integer_set_append(&set, tree, false) &&
+           bzd_intset_create(tree, set.numbers, set.count, is_compact);
 }
 
 /** Turns an intset into ordinary pages. After NO_MEMORY it is unchanged. */
@@ -148,11 +141,9 @@ static void item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCR
 
 /** Loads an empty set as an intset if the members allow that, and returns whether it did. */
 static __attribute__((noinline)) bool load_intset(struct bzd_tree *tree, const struct bzd_load *load) {
-    const struct bzd_compact_limit *limit = &tree->home.heap->set_limit;
-    const bool is_compact = load->taken <= limit->length_max;
     int64_t numbers[BZD_INTSET_MAX];
-    if (tree->root != 0 || load->taken < BZD_INTSET_MIN || load->taken > BZD_INTSET_MAX ||
-        limit->size_max < BZD_INTEGER_TEXT_MAX || (!is_compact && load->taken <= BZD_PAGE_ITEMS))
+    bool is_compact;
+    if (tree->root != 0 || !bzd_integer_set_suits_intset(tree->home.heap, load->taken, &is_compact))
         return false;
     for (size_t i = 0; i < load->taken; i++)
         if (!bzd_parse_integer(bzd_element_name(load->order[i]), &numbers[i]))

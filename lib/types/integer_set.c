@@ -1,0 +1,83 @@
+#include "types/integer_set.h"
+
+bool bzd_integer_set_append(struct bzd_integer_set *set, const struct bzd_tree *tree, bool skips_others) {
+    const uint64_t count = bzd_tree_count(tree->home.heap, tree->root);
+    if (count == 0 || count > BZD_INTSET_MAX - set->count)
+        return count == 0;
+    struct bzd_place place;
+    bzd_place_at_rank(&place, tree, 0);
+    set->is_sorted = set->count == 0 && bzd_page_is_intset(place.page);
+    if (bzd_page_is_intset(place.page)) {
+        int64_t *numbers = set->numbers + set->count;
+        set->count += (unsigned)count;
+        for (unsigned i = 0; i < count; i++)
+            numbers[i] = bzd_intset_at(place.page, i);
+        return true;
+    }
+    do {
+        const struct bzd_slice item = bzd_place_item(&place);
+        if (bzd_item_is_integer(item))
+            set->numbers[set->count++] = bzd_item_integer(item);
+        else if (!skips_others)
+            return false;
+    } while (bzd_place_step(&place, false));
+    return true;
+}
+
+void bzd_integer_set_sort(struct bzd_integer_set *set) {
+    if (set->is_sorted || set->count == 0)
+        return;
+    bzd_intset_sort(set->numbers, set->count);
+    unsigned kept = 1;
+    for (unsigned i = 1; i < set->count; i++)
+        if (set->numbers[i] != set->numbers[kept - 1])
+            set->numbers[kept++] = set->numbers[i];
+    set->count = kept;
+    set->is_sorted = true;
+}
+
+static bool has_integer(const struct bzd_tree *tree, int64_t number) {
+    bool is_there = false;
+    if (bzd_tree_is_intset(tree)) {
+        (void)bzd_intset_rank(bzd_heap_at(tree->home.heap, tree->root), number, &is_there);
+        return is_there;
+    }
+    uint8_t scratch[BZD_INTEGER_ITEM_MAX];
+    const struct bzd_slice item = bzd_item_of_integer(number, scratch);
+    const uint32_t hash = bzd_heap_hash(tree->home.heap, item);
+    struct bzd_place place;
+    bzd_place_at_hash(&place, tree, hash);
+    for (unsigned i = 0; !is_there && bzd_place_match(&place, i, hash); i = place.index + 1)
+        is_there = bzd_slice_equal(bzd_place_item(&place), item);
+    return is_there;
+}
+
+void bzd_integer_set_filter(struct bzd_integer_set *set, const struct bzd_tree *other, bool keeps_common,
+                            uint64_t limit) {
+    enum { STEPS_FOR_SEARCH = 8 };
+    const unsigned count = set->count, kept_max = limit - 1 < count ? (unsigned)limit : count;
+    int64_t *numbers = set->numbers;
+    unsigned here = 0, kept = 0;
+    /* An intset is merged with a sorted array unless it is much larger. No branch depends on the numbers. */
+    if (set->is_sorted && bzd_tree_is_intset(other)) {
+        const struct bzd_page *page = bzd_heap_at(other->home.heap, other->root);
+        const unsigned merged = page->head.size < STEPS_FOR_SEARCH * count ? page->head.size : 0;
+        for (unsigned there = 0; there < merged && here < count && kept < kept_max;) {
+            const int64_t number = numbers[here], other_number = bzd_intset_at(page, there);
+            numbers[kept] = number;
+            kept += (unsigned)(number <= other_number) & ((number == other_number) == keeps_common);
+            here += number <= other_number;
+            there += number >= other_number;
+        }
+    }
+    for (; here < count && kept < kept_max; here++)
+        if (has_integer(other, numbers[here]) == keeps_common)
+            numbers[kept++] = numbers[here];
+    set->count = kept;
+}
+
+bool bzd_integer_set_suits_intset(const struct bzd_heap *heap, size_t count, bool *is_compact_out) {
+    *is_compact_out = count <= heap->set_limit.length_max;
+    return count >= BZD_INTSET_MIN && count <= BZD_INTSET_MAX &&
+           heap->set_limit.size_max >= BZD_INTEGER_TEXT_MAX && (*is_compact_out || count > BZD_PAGE_ITEMS);
+}
