@@ -168,8 +168,8 @@ blitzdb_status bzd_arena_alloc_locked(struct bzd_arena *arena, size_t size, bzd_
 
 static bool is_spare(const struct bzd_arena *arena, const struct bzd_region *region,
                      const struct bzd_run *run) {
-    return arena->keeps_spare_runs && arena->scarcity != BZD_NEARLY_FULL && bzd_run_is_offered(region, run) &&
-           run->previous == 0 && run->next == 0;
+    return run->class_index < arena->spare_classes && arena->scarcity != BZD_NEARLY_FULL &&
+           bzd_run_is_offered(region, run) && run->previous == 0 && run->next == 0;
 }
 
 static void release_spare_run(struct bzd_arena *arena, unsigned class_index) {
@@ -184,10 +184,10 @@ __attribute__((cold)) bool bzd_arena_release_spare_runs(struct bzd_arena *arena)
     unsigned class_index = 0;
     bzd_arena_lock(arena);
     uint64_t mappings = bzd_arena_mappings(arena);
-    while (class_index < BZD_ARENA_CLASSES && bzd_arena_mappings(arena) == mappings)
+    while (class_index < arena->spare_classes && bzd_arena_mappings(arena) == mappings)
         release_spare_run(arena, class_index++);
     bzd_arena_unlock(arena);
-    return class_index == BZD_ARENA_CLASSES;
+    return class_index == arena->spare_classes;
 }
 
 /** Gives back a run whose last block has been freed. */
@@ -212,7 +212,7 @@ static void free_small(struct bzd_arena *arena, struct bzd_region *region, struc
     run->free_block = unit;
     if (!was_full || !bzd_run_is_offered(region, run))
         return;
-    if (arena->keeps_spare_runs)
+    if (run->class_index < arena->spare_classes)
         release_spare_run(arena, run->class_index);
     bzd_run_link(arena, region, run);
 }

@@ -71,7 +71,11 @@ struct bzd_arena {
      * this arena, unless the owner sets another.
      */
     struct bzd_arena *lender;
-    bool keeps_spare_runs;   /**< See bzd_arena_release_spare_runs(). It is false unless the owner sets it. */
+    /** The number of size classes, from the smallest on, that keep a spare run. The owner may raise it from
+     * 0. */
+    uint16_t spare_classes;
+    /** Freeing leaves a few idle pages to maintenance. It is false unless the owner sets it. */
+    bool keeps_idle_pages;
     bool may_cache;          /**< See arena_cache.h. It is false unless the owner sets it. */
     _Atomic bool is_caching; /**< Unlike its neighbors, it changes under `mutex`, but rarely. */
     uint32_t page_parts;     /**< the number of 4 KiB pages in a page of the system: 1, 4 or 16 */
@@ -233,9 +237,10 @@ uint64_t bzd_arena_discard_idle(struct bzd_arena *arena, uint64_t wanted);
 void bzd_arena_set_scarcity(struct bzd_arena *arena, enum bzd_scarcity scarcity);
 
 /**
- * Releases the spare runs. A block that grows moves from class to class, and each move would create and
- * release a run for that one block. So an arena can keep an empty run until this call, if it is the only run
- * with room in its class. Returns false if it stopped early, because releasing a run unmapped a region.
+ * Releases the spare runs. A run would often be created and released for a single block: for a page that
+ * grows from class to class, or for a key that is created and deleted again. So an arena can keep an empty
+ * run until this call, if it is the only run with room in its class. Returns false if it stopped early,
+ * because releasing a run unmapped a region.
  */
 bool bzd_arena_release_spare_runs(struct bzd_arena *arena);
 

@@ -58,7 +58,7 @@ static bool check_run(const struct bzd_arena *arena, const struct bzd_region *re
     totals->used_bytes += run->used_count * bzd_class_size(run->class_index);
     if (!bzd_run_is_full(region, run) && !run->is_evacuated)
         totals->partial_runs[run->class_index]++;
-    return (run->used_count > 0 || arena->keeps_spare_runs) &&
+    return (run->used_count > 0 || run->class_index < arena->spare_classes) &&
            run->span_count == bzd_class_spans(bzd_class_size(run->class_index)) &&
            blocks_are_valid(region, run);
 }

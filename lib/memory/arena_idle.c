@@ -90,7 +90,7 @@ static void trim_next(struct bzd_arena *arena) {
 
 void bzd_region_trim(struct bzd_arena *arena, struct bzd_region *region) {
     if (atomic_load_explicit(&arena->sweeps, memory_order_relaxed) > 0 ||
-        (arena->keeps_spare_runs && arena->scarcity == BZD_UNLIMITED && arena->idle_bytes <= IDLE_CHURN_MAX))
+        (arena->keeps_idle_pages && arena->scarcity == BZD_UNLIMITED && arena->idle_bytes <= IDLE_CHURN_MAX))
         return;
     trim_region(arena, region);
     for (unsigned i = 0; i < TRIM_REGIONS && has_too_much_idle(arena, BZD_IDLE_SHIFT); i++)

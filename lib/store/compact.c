@@ -238,8 +238,8 @@ static bool work(struct bzd_compaction *at, struct bzd_store *store, bool is_qui
         return has_worked;
     if (!at->is_passing && rests(at, store))
         return false;
-    for (unsigned i = 0; i < BZD_HEAP_ARENAS && !at->is_passing; i++)
-        if (!bzd_arena_release_spare_runs(&heap->arenas[i]))
+    for (unsigned i = 0; i < BZD_ARENAS && !at->is_passing; i++)
+        if (!bzd_arena_release_spare_runs(&store->arenas[i]))
             return true;
     if (at->is_passing || (may_begin && begin_pass(at, heap))) {
         go_on(at, store);

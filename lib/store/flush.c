@@ -311,7 +311,7 @@ void bzd_flush_free_all(struct bzd_store *store) {
         continue;
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++) {
         bzd_arena_end_sweep(&store->arenas[i]);
-        while (bzd_arena_trim(&store->arenas[i]))
+        while (!bzd_arena_release_spare_runs(&store->arenas[i]) || bzd_arena_trim(&store->arenas[i]))
             continue;
     }
 }

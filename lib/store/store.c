@@ -3,6 +3,10 @@
 #include "base/alloc.h"
 #include "base/invariant.h"
 
+/* Only entries of up to 128 bytes, such as locks and the keys of queues, get spare runs. That bounds the
+ * waste. */
+enum { SPARE_ENTRY_CLASSES = 32 };
+
 /** Makes the shards, on cache lines of their own. */
 static blitzdb_status create_shards(struct bzd_store *store) {
     size_t alignment = _Alignof(struct bzd_shard);
@@ -74,7 +78,9 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
          arenas++) {
         /* This leaves only one huge page partly filled, instead of four. */
         store->arenas[arenas].lender = &store->arenas[0];
-        store->arenas[arenas].keeps_spare_runs = arenas >= BZD_ENTRY_ARENAS;
+        store->arenas[arenas].spare_classes =
+            arenas < BZD_ENTRY_ARENAS ? SPARE_ENTRY_CLASSES : BZD_ARENA_CLASSES;
+        store->arenas[arenas].keeps_idle_pages = arenas >= BZD_ENTRY_ARENAS;
         store->arenas[arenas].may_cache = arenas < BZD_ENTRY_ARENAS;
     }
     if (status == BLITZDB_OK)

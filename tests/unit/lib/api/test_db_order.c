@@ -19,7 +19,7 @@ blitzdb_status __real_bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_
 blitzdb_status __wrap_bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
 /** Refuses blocks of the heap only. */
 blitzdb_status __wrap_bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
-    if (arena->keeps_spare_runs &&
+    if (arena->spare_classes == BZD_ARENA_CLASSES &&
         ((refuse_in > 0 && --refuse_in == 0) || (refuse_one_of > 0 && rng_below(&rng, refuse_one_of) == 0)))
         return BLITZDB_NO_MEMORY;
     return __real_bzd_arena_alloc(arena, size, ref_out);

@@ -431,7 +431,7 @@ Test(arena, refused_memory) {
 Test(arena, spare_runs_go_a_region_at_a_time) {
     enum { CLASSES = 5, BLOCKS = 2100, FILLER_SIZE = 1000 };
     static bzd_ref taken[CLASSES][BLOCKS];
-    arena.keeps_spare_runs = true;
+    arena.spare_classes = BZD_ARENA_CLASSES;
     for (size_t size_class = 0; size_class < CLASSES; size_class++)
         for (size_t i = 0; i < BLOCKS; i++)
             taken[size_class][i] = alloc(i == 0 ? 16 * (size_class + 1) : FILLER_SIZE);

@@ -121,7 +121,8 @@ Test(arena_system, gives_memory_back_without_the_mutex) {
 /* A queue of large values frees and allocates blocks of one size all the time. */
 Test(arena_system, discards_only_the_pages_that_a_reused_run_leaves_unused) {
     const size_t system_page = arena.page_parts * (size_t)4096, size = 6 * 16384 + 3 * 4096;
-    arena.keeps_spare_runs = true;
+    arena.spare_classes = BZD_ARENA_CLASSES;
+    arena.keeps_idle_pages = true;
     alloc(100);
     bzd_arena_free(&arena, alloc(size), size);
     bzd_arena_free(&arena, alloc(size), size);
@@ -135,7 +136,8 @@ Test(arena_system, discards_only_the_pages_that_a_reused_run_leaves_unused) {
 
 Test(arena_system, discards_whole_system_pages_after_a_block) {
     const size_t size = 20 * 16384;
-    arena.keeps_spare_runs = true;
+    arena.spare_classes = BZD_ARENA_CLASSES;
+    arena.keeps_idle_pages = true;
     arena.page_parts = arena.page_parts > 2 ? arena.page_parts : 2;
     alloc(100);
     bzd_arena_free(&arena, alloc(size), size);
