@@ -4,7 +4,7 @@
 
 # Only the files for lookups and pages gain enough from -O3 to justify the larger code.
 set(fastest "^api/db_(string[.]|read_many)|^pages/p|^base/hash")
-set(writing "^json/parser|^json/node|^json/traversal|^write/txn|^write/direct|^store/shard|^store/read_view[.]|^collections/editing|request|db_collection_write|^types/value|^types/(type_sorted_set|name_index)|^pages/tree[.]|^api/db_write|^types/type_hash")
+set(writing "^json/parser|^json/node|^json/traversal|^write/txn|^write/direct|^store/shard|^store/read_view[.]|^collections/(editing|move)|request|db_collection_write|^types/value|^types/(type_sorted_set|name_index)|^pages/tree[.]|^api/db_write|^types/type_hash")
 set(rare
     "^aggregate/stage_planner|^aggregate/json_values"
     "check"
@@ -84,7 +84,8 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
     set(dense -fno-align-functions -fno-align-jumps -fno-align-loops -fno-reorder-blocks-and-partition
               --param=max-grow-copy-bb-insns=1)
     set(denser -fno-caller-saves -fno-thread-jumps -fno-partial-inlining -fno-tree-ch -fno-tree-dominator-opts -fno-tree-pre
-               --param=min-crossjump-insns=1) # not for the paths of GET and SET
+               --param=min-crossjump-insns=1 -freorder-blocks-algorithm=simple
+               -fno-schedule-insns2) # not for the paths of GET and SET
     set(scalar -fno-tree-slp-vectorize) # Outside numeric loops, packing fields into vectors only makes code longer.
     set(folding_linker gold) # lld cannot run the link-time optimizer of gcc.
     check_linker_flag(C -flto BLITZDB_HAS_LTO)

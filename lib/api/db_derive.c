@@ -107,18 +107,31 @@ static blitzdb_status prepare(struct derivation *job) {
     return BLITZDB_OK;
 }
 
+static bool is_small(const struct derivation *job) {
+    uint64_t bytes = 0;
+    for (size_t i = 0; i < job->count; i++)
+        bytes += bzd_value_bytes(&job->values[i].value);
+    return bytes <= BZD_PART_BYTES;
+}
+
+/**
+ * Takes new read views, and stores the result if it matches them or can be computed under the locks.
+ * Otherwise `is_made` is false afterwards.
+ */
 static blitzdb_status store(struct derivation *job, const blitzdb *inside) {
     const blitzdb_key *target = &job->keys[job->count];
     blitzdb *handle = bzd_section_handle(inside->section, target->keyspace);
     blitzdb_status status = freeze(job, inside);
-    if (status == BLITZDB_OK && !job->is_made && job->may_compute_locked)
+    if (status == BLITZDB_OK && !job->is_made && (job->may_compute_locked || is_small(job)))
         status = make(job);
     if (status != BLITZDB_OK || !job->is_made)
         return status;
-    job->outcome.removed = blitzdb_exists(handle, target->data, target->size) == BLITZDB_OK;
-    if (job->logs_delta)
-        return bzd_delta_store(job->delta, &job->result.value, handle, target);
-    return bzd_assignment_store(&job->result, handle, bzd_slice_of(target->data, target->size), true);
+    status = job->logs_delta
+                 ? bzd_delta_store(job->delta, &job->result.value, handle, target)
+                 : bzd_assignment_store(&job->result, handle, bzd_slice_of(target->data, target->size), true);
+    job->outcome.removed =
+        job->logs_delta || job->result.has_replaced; /* A delta needs an existing target. */
+    return status;
 }
 
 /**
@@ -141,13 +154,6 @@ static blitzdb_status locked(struct derivation *job, uint32_t kind,
         status = step(job, inside);
     blitzdb_status ended = blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
     return status != BLITZDB_OK ? status : ended;
-}
-
-static bool is_small(const struct derivation *job) {
-    uint64_t bytes = 0;
-    for (size_t i = 0; i < job->count; i++)
-        bytes += bzd_value_bytes(&job->values[i].value);
-    return bytes <= BZD_PART_BYTES;
 }
 
 static blitzdb_status make_and_stage(struct derivation *job, const struct bzd_scope *scope) {
@@ -241,10 +247,12 @@ blitzdb_status bzd_derive(blitzdb *db, size_t count, const blitzdb_key sources[]
         status = init(&job, sources, target);
     if (status != BLITZDB_OK)
         return status;
-    status = locked(&job, BLITZDB_SECTION_READS, freeze);
+    /* If the sources are small, the first step stores the result, so the keys are locked only once. */
+    status = target != NULL && db->scope == NULL ? locked(&job, BLITZDB_SECTION_WRITES, store)
+                                                 : locked(&job, BLITZDB_SECTION_READS, freeze);
     if (status == BLITZDB_OK && bzd_optimistic_may_pause(db) && !is_small(&job))
         status = make_paused(&job, target != NULL);
-    else if (status == BLITZDB_OK)
+    else if (status == BLITZDB_OK && !job.is_made)
         status = target != NULL ? make_and_store(&job) : make(&job);
     if (status == BLITZDB_OK && outcome_out != NULL)
         *outcome_out = job.outcome;

@@ -8,6 +8,7 @@ target_sources(
             rank_range.c
             delta.c
             editing.c
+            move.c
             request.c
             call.c
             batch_copy.c

@@ -82,7 +82,7 @@ blitzdb_status bzd_editing_keep_list_element(struct bzd_editing *editing, uint64
     return BLITZDB_OK;
 }
 
-static __attribute__((noinline)) struct bzd_record record_of(const struct bzd_editing *editing) {
+__attribute__((noinline)) struct bzd_record bzd_editing_record(const struct bzd_editing *editing) {
     const struct bzd_txn_key *txn_key = editing->subject.txn_key;
     struct bzd_record record = {
         .type = txn_key->present ? BZD_RECORD_EDIT : BZD_RECORD_MAKE,
@@ -206,8 +206,8 @@ static blitzdb_status apply_piggybacks(struct bzd_editing *editing) {
     return status;
 }
 
-static __attribute__((noinline)) blitzdb_status log_edits(struct bzd_editing *editing,
-                                                          const struct bzd_edit *edit) {
+__attribute__((noinline)) blitzdb_status bzd_editing_log(struct bzd_editing *editing,
+                                                         const struct bzd_edit *edit) {
     if (editing->source != NULL)
         return BLITZDB_OK;
     blitzdb_status status = bzd_editing_append(&editing->edits, editing->edits_room, edit);
@@ -228,14 +228,14 @@ bzd_editing_prepare(struct bzd_editing *editing, const struct bzd_edit *edit, co
         return BLITZDB_BUSY;
     const blitzdb_status status =
         bzd_txn_prepare_edit(subject->txn, subject->txn_key, &editing->value, edit, found);
-    return status == BLITZDB_OK && bzd_editing_is_logged(editing) ? log_edits(editing, edit) : status;
+    return status == BLITZDB_OK && bzd_editing_is_logged(editing) ? bzd_editing_log(editing, edit) : status;
 }
 
 __attribute__((noinline)) blitzdb_status bzd_editing_begin_in_place(struct bzd_editing *editing,
                                                                     struct bzd_record *record_out) {
     if (!bzd_editing_is_logged(editing))
         return BLITZDB_OK;
-    *record_out = record_of(editing);
+    *record_out = bzd_editing_record(editing);
     return bzd_txn_reserve(editing->subject.txn, record_out, editing->subject.is_all);
 }
 
@@ -257,14 +257,18 @@ blitzdb_status bzd_editing_end_in_place(struct bzd_editing *editing, const struc
     return status;
 }
 
-/** Applies an edit in place, after room for its record was reserved. */
-static inline blitzdb_status apply_reserved(struct bzd_editing *editing, const struct bzd_edit *edit,
-                                            struct bzd_found *found, const struct bzd_record *record) {
+/** Applies the only edit of a call in place, with the edits that are piggybacked on it. */
+static inline blitzdb_status apply_in_place(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                            struct bzd_found *found) {
     const struct bzd_subject *subject = &editing->subject;
-    const blitzdb_status status = bzd_txn_edit(subject->txn, subject->txn_key, &editing->value, edit, found);
+    struct bzd_record record;
+    blitzdb_status status = bzd_editing_begin_in_place(editing, &record);
+    if (status != BLITZDB_OK)
+        return status;
+    status = bzd_txn_edit(subject->txn, subject->txn_key, &editing->value, edit, found);
     if (status == BLITZDB_OK && editing->piggyback_count > 0)
         (void)apply_piggybacks(editing);
-    return bzd_editing_end_in_place(editing, record, status);
+    return bzd_editing_end_in_place(editing, &record, status);
 }
 
 /** Makes the following edits copy the pages that they change. */
@@ -284,14 +288,11 @@ void bzd_editing_clear(struct bzd_editing *editing) {
 
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last) {
-    if (bzd_editing_is_logged(editing) && log_edits(editing, edit) != BLITZDB_OK)
+    if (bzd_editing_is_logged(editing) && bzd_editing_log(editing, edit) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     editing->ways += 1 + (editing->value.trees[1].shape->is_hashed ? edit->count : 0);
-    if (is_last && fits_in_place(editing, edit)) {
-        struct bzd_record record;
-        const blitzdb_status reserved = bzd_editing_begin_in_place(editing, &record);
-        return reserved == BLITZDB_OK ? apply_reserved(editing, edit, found, &record) : reserved;
-    }
+    if (is_last && fits_in_place(editing, edit))
+        return apply_in_place(editing, edit, found);
     if (edit->count + (edit->kind == BZD_EDIT_REMOVE) == bzd_value_count(&editing->value) &&
         editing->value.trees->root != 0 && editing->piggyback_count == 0) {
         bzd_editing_clear(editing);
@@ -365,7 +366,7 @@ bzd_editing_remove_ranks(struct bzd_editing *editing, const uint32_t ranks[], si
             is_in_place =
                 is_in_place && (status = bzd_editing_prepare(editing, &edit, &found)) != BLITZDB_BUSY;
             if (!is_in_place)
-                status = is_logged ? log_edits(editing, &edit) : BLITZDB_OK;
+                status = is_logged ? bzd_editing_log(editing, &edit) : BLITZDB_OK;
         }
         /* Preparing may save a rollback state that shares the pages, so sharing is checked afterwards. */
         is_in_place = is_in_place && !bzd_place_is_shared(&place);
@@ -392,7 +393,7 @@ blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint6
 __attribute__((cold)) blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank,
                                                         uint64_t count, const struct bzd_value *result) {
     const struct bzd_edit edit = {.kind = BZD_EDIT_CUT, .rank = rank, .count = count};
-    if (bzd_editing_is_logged(editing) && log_edits(editing, &edit) != BLITZDB_OK)
+    if (bzd_editing_is_logged(editing) && bzd_editing_log(editing, &edit) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     for (unsigned i = 0; i < BZD_TREES_MAX; i++)
         editing->value.trees[i].root = result->trees[i].root;
@@ -419,9 +420,9 @@ static blitzdb_status stage(struct bzd_editing *editing) {
         bzd_txn_del(subject->txn_key);
         return BLITZDB_OK;
     }
-    struct bzd_record record = record_of(editing);
+    struct bzd_record record = bzd_editing_record(editing);
     editing->value.version += subject->txn_key->present;
-    return bzd_txn_put(subject->txn, subject->txn_key, &editing->value, &record);
+    return bzd_txn_put_or_swap(subject->txn, subject->txn_key, &editing->value, &record, subject->is_all);
 }
 
 blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status status) {
@@ -435,72 +436,4 @@ blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status statu
     if (editing->edits.data != NULL && editing->edits.data != editing->edits_room)
         bzd_buffer_deinit(&editing->edits);
     return status;
-}
-
-/*
- * A COPY_ELEMENT record interrupts a parallel replay, so it must save at least SAVED_BYTES_MIN bytes. It is
- * not used during a snapshot, which would have to keep the source list with all elements that leave it
- * meanwhile. A Raft leader never uses it, because it does not know when a follower writes a snapshot. That
- * follower would stop applying frames once the kept lists exceeded their budget (copy_sources.h).
- */
-void bzd_editing_name_source(struct bzd_editing *to, const struct bzd_editing *from,
-                             const struct bzd_move *move) {
-    enum { SAVED_BYTES_MIN = 768 };
-    const struct bzd_core *core = to->core;
-    if (move->put.element.size < from->subject.txn_key->key.size + SAVED_BYTES_MIN ||
-        from->value.type != &bzd_type_list || !bzd_txn_may_log_parts(to->subject.txn) ||
-        core->checkpoint.window != BZD_WINDOW_CLOSED || core->uses_consensus)
-        return;
-    to->source = from->subject.txn_key;
-    to->source_flags = (uint32_t)from->value.version << BZD_ELEMENT_FLAG_BITS |
-                       (move->take.rank > 0 ? BZD_ELEMENT_FROM_TAIL : 0u) |
-                       (move->put.kind == BZD_EDIT_PUT ? BZD_ELEMENT_TO_TAIL : 0u) |
-                       (to->subject.txn_key->present ? 0u : BZD_ELEMENT_CREATES) |
-                       (to == from ? BZD_ELEMENT_ROTATES : 0u);
-}
-
-/** Stages a new collection of one element. */
-static blitzdb_status stage_target(struct bzd_editing *to, struct bzd_move *move) {
-    blitzdb_status status = bzd_editing_end(to, bzd_editing_apply(to, &move->put, &move->target, true));
-    bzd_value_init(&to->value, to->value.trees->home, NULL);
-    to->has_read_view = false;
-    return status;
-}
-
-/*
- * The order of the steps makes the move atomic. A key that the move creates or deletes is staged first. A key
- * that exists before and after the move is edited in place, once the commit can no longer fail. If both keys
- * are edited in place, only the first edit (the insert) can need memory.
- */
-blitzdb_status bzd_editing_move(struct bzd_editing *from, struct bzd_editing *to, struct bzd_move *move) {
-    struct bzd_txn *txn = from->subject.txn;
-    const bool creates = to->value.trees->root == 0, takes = bzd_value_count(&from->value) > 1;
-    const bool puts = !creates && !move->target.is_there;
-    if ((creates || !takes) && txn->core->unique_indexes_made > 0)
-        return BLITZDB_CONDITION_FAILED;
-    /* A removal from a compact set can be rolled back only from a copy, which keeps the order of the members.
-     */
-    if (puts && takes &&
-        (bzd_place_is_shared(move->source.places) ||
-         (bzd_is_optimistic(txn->db) && bzd_page_is_compact(move->source.places->page))))
-        return BLITZDB_CONDITION_FAILED;
-    bzd_editing_name_source(to, from, move);
-    if (txn->core->logging &&
-        (log_edits(from, &move->take) != BLITZDB_OK || (puts && log_edits(to, &move->put) != BLITZDB_OK)))
-        return BLITZDB_NO_MEMORY;
-    const struct bzd_record records[2] = {record_of(to), record_of(from)};
-    from->ways = from->outcome.removed = 1;
-    from->outcome.added = creates || puts;
-    blitzdb_status status = creates ? stage_target(to, move) : BLITZDB_OK;
-    if (!takes) {
-        bzd_txn_del(from->subject.txn_key);
-        from->value.trees->root = 0;
-    }
-    if (status == BLITZDB_OK)
-        status = bzd_txn_reserve_move(txn, records + !puts, (uint32_t)puts + takes, from->subject.txn_key,
-                                      move->put.element.size);
-    if (status == BLITZDB_OK && puts)
-        status = apply_reserved(to, &move->put, &move->target, &records[0]);
-    return status == BLITZDB_OK && takes ? apply_reserved(from, &move->take, &move->source, &records[1])
-                                         : status;
 }

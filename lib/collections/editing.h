@@ -150,6 +150,10 @@ blitzdb_status bzd_editing_prepare(struct bzd_editing *editing, const struct bzd
                                    const struct bzd_found *found);
 /** Adds an edit to `taken`. It may return NO_MEMORY. */
 blitzdb_status bzd_editing_keep_edit(struct bzd_editing *editing, const struct bzd_edit *edit);
+/** Adds an edit, and those piggybacked on it, to `edits`. It may return NO_MEMORY. */
+blitzdb_status bzd_editing_log(struct bzd_editing *editing, const struct bzd_edit *edit);
+/** Returns the record of the edits so far, which borrows their bytes. */
+struct bzd_record bzd_editing_record(const struct bzd_editing *editing);
 /** Reserves room for the record of the edits, if they are logged. */
 blitzdb_status bzd_editing_begin_in_place(struct bzd_editing *editing, struct bzd_record *record_out);
 /**
@@ -158,26 +162,5 @@ blitzdb_status bzd_editing_begin_in_place(struct bzd_editing *editing, struct bz
  */
 blitzdb_status bzd_editing_end_in_place(struct bzd_editing *editing, const struct bzd_record *record,
                                         blitzdb_status status);
-
-/** The two edits of a move. `source.places[0]` is at the element, even in a type without names. */
-struct bzd_move {
-    struct bzd_edit take, put;
-    struct bzd_found source, target;
-};
-
-/**
- * Arranges for the edits of `to` to be logged as a COPY_ELEMENT record, if the moved element is a large
- * element of a list and the record is safe. Call it before any edit. `to` and `from` are the same for a
- * rotation. Otherwise the record of `to` must be added before any record of `from`.
- */
-void bzd_editing_name_source(struct bzd_editing *to, const struct bzd_editing *from,
-                             const struct bzd_move *move);
-
-/**
- * Moves an element to another key without copying pages. The transaction must do nothing else, and must abort
- * after a failure. If the move cannot be made in place, it returns CONDITION_FAILED and changes nothing, and
- * the caller must stage the removal and the insertion separately.
- */
-blitzdb_status bzd_editing_move(struct bzd_editing *from, struct bzd_editing *to, struct bzd_move *move);
 
 #endif

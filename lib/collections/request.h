@@ -10,7 +10,7 @@
 #define BZD_REQUEST_H
 
 #include "collections/call.h"
-#include "collections/editing.h"
+#include "collections/move.h"
 
 /** Where the results of a request go; each may be NULL. */
 struct bzd_results {

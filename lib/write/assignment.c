@@ -1,7 +1,7 @@
 #include "write/assignment.h"
 
 #include "write/evict.h"
-#include "write/optimistic.h"
+#include "write/txn_edit.h"
 
 bool bzd_assignment_can_fit(const struct bzd_assignment *assignment, const blitzdb *db) {
     uint64_t bytes = bzd_value_bytes(&assignment->value);
@@ -102,7 +102,7 @@ blitzdb_status bzd_assignment_stage(struct bzd_assignment *assignment, struct bz
     struct bzd_buffer edits = {.env = &txn->core->env};
     blitzdb_status status = txn->core->logging ? choose_record(txn, assignment, &edits, &record) : BLITZDB_OK;
     if (status == BLITZDB_OK)
-        status = bzd_txn_put(txn, txn_key, &assignment->value, &record);
+        status = bzd_txn_put_or_swap(txn, txn_key, &assignment->value, &record, assignment->is_all);
     if (status == BLITZDB_OK && record.type == BZD_RECORD_ADOPT)
         bzd_parts_log_note_use(&assignment->parts);
     bzd_buffer_deinit(&edits);
@@ -118,6 +118,8 @@ blitzdb_status bzd_assignment_store(struct bzd_assignment *assignment, const bli
     blitzdb_status status = bzd_txn_begin(&txn, db, &txn_key, 1, growth);
     if (status != BLITZDB_OK)
         return status;
+    assignment->is_all = true;
+    assignment->has_replaced = txn_key.present;
     return bzd_txn_end(&txn, txn_key.present && !replaces ? BLITZDB_CONDITION_FAILED
                                                           : bzd_assignment_stage(assignment, &txn, &txn_key));
 }

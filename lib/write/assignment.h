@@ -19,6 +19,9 @@ struct bzd_assignment {
     int64_t expire_at_ms;
     /** Use a MAKE record for any size, because an abort must leave no parts in the log. */
     bool is_one_record;
+    /* bzd_assignment_store() sets the next two fields. */
+    bool is_all;       /**< The assignment has a transaction of its own. */
+    bool has_replaced; /**< The key existed. */
     /** The key of the same transaction that holds the collection, or NULL. */
     const struct bzd_txn_key *source;
     struct bzd_parts_log parts; /**< After bzd_assignment_prepare(), call bzd_parts_log_end() on this. */

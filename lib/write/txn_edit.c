@@ -40,3 +40,30 @@ blitzdb_status bzd_txn_load(struct bzd_txn *txn, const struct bzd_txn_key *txn_k
     const blitzdb_status status = find_tracked(txn, txn_key, &tracked);
     return status == BLITZDB_OK ? bzd_tracked_key_push(tracked, value, load) : status;
 }
+
+/** Returns true if a key's entry may get other trees, because no rollback, read view or index needs the old.
+ */
+static bool may_swap(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key, unsigned type) {
+    return txn_key->present && txn_key->staged == 0 && txn_key->now.collection == type &&
+           !bzd_is_optimistic(txn->db) && !bzd_shard_has_views(txn_key->shard) &&
+           !bzd_txn_key_is_guarded(txn_key, type);
+}
+
+blitzdb_status bzd_txn_put_or_swap(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
+                                   const struct bzd_value *value, const struct bzd_record *record,
+                                   bool is_all) {
+    if (!is_all || !may_swap(txn, txn_key, value->type->number) ||
+        record->expire_at_ms != txn_key->now.expire_at_ms)
+        return bzd_txn_put(txn, txn_key, value, record);
+    const blitzdb_status status = bzd_txn_reserve(txn, record, true);
+    if (status != BLITZDB_OK)
+        return status;
+    struct bzd_value old;
+    bzd_value_of_entry(&old, txn_key->shard->home, &txn_key->now);
+    bzd_txn_record(txn, txn_key, record);
+    bzd_value_retain(value);
+    bzd_shard_anchor(txn_key->shard, txn_key->old_ref, value);
+    bzd_shard_recount(txn_key->shard, txn_key->old_ref, value);
+    bzd_value_release(&old);
+    return BLITZDB_OK;
+}

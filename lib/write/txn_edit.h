@@ -30,4 +30,13 @@ blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_k
 blitzdb_status bzd_txn_load(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,
                             struct bzd_load *load);
 
+/**
+ * Works like bzd_txn_put(). `is_all` promises that this is the transaction's only change, and that it will
+ * commit. If the key keeps its type and its expiry, its entry is then reused, which is much cheaper than
+ * replacing it.
+ */
+blitzdb_status bzd_txn_put_or_swap(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
+                                   const struct bzd_value *value, const struct bzd_record *record,
+                                   bool is_all);
+
 #endif
