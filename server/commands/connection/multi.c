@@ -70,16 +70,30 @@ static bool has_scripts(const struct bzs_multi *multi) {
     return (multi->traits & BZS_RUNS_SCRIPT) != 0;
 }
 
+/**
+ * Begins a section. A transaction that only reads gets write locks if it may cache a result, because it would
+ * otherwise compute that result every time. It still runs if the database refuses writes.
+ */
+static blitzdb_status lock_keys(struct bzs_call *call, const struct bzs_multi *multi,
+                                blitzdb_section_options options, blitzdb_section **section_out) {
+    if (options.kind == BLITZDB_SECTION_READS && multi->may_cache) {
+        options.kind = BLITZDB_SECTION_WRITES;
+        if (blitzdb_section_begin(call->db, &options, section_out) == BLITZDB_OK)
+            return BLITZDB_OK;
+        options.kind = BLITZDB_SECTION_READS;
+    }
+    return blitzdb_section_begin(call->db, &options, section_out);
+}
+
 /** Begins the section, if one is needed; OK and NULL: it is not. */
 static blitzdb_status begin_section(struct bzs_call *call, const struct bzs_multi *multi,
                                     blitzdb_section **section_out) {
     struct bzs_scope scope;
     bzs_scope_of_queue(&scope, multi, call->session);
     scope.whole |= has_scripts(multi);
-    blitzdb_section_options options = bzs_scope_options(&scope, multi);
     blitzdb_status status = BLITZDB_OK;
     if (scope.whole || scope.count > 0 || multi->watch_count > 0)
-        status = blitzdb_section_begin(call->db, &options, section_out);
+        status = lock_keys(call, multi, bzs_scope_options(&scope, multi), section_out);
     bzs_scope_deinit(&scope);
     return status;
 }

@@ -96,6 +96,16 @@ def bad_offsets_change_nothing(options):
         expect(client.ask("GET", "k") == b"text", "the value is unchanged")
 
 
+def a_transaction_caches_an_estimate_once(options):
+    """Otherwise each transaction that only reads would compute the estimate again."""
+    transaction = ("MULTI",), ("PFCOUNT", "counter"), ("EXEC",)
+    with logging_server(options) as (_, client):
+        client.ask("PFADD", "counter", "a", "b")
+        expect(logged_by(client, *transaction) > 0, "the first transaction has not stored the estimate")
+        expect(logged_by(client, *transaction) == 0, "the second transaction has stored the estimate again")
+        expect(ask_all(client, transaction)[-1] == [2], "the estimate is wrong")
+
+
 def random_command(dice):
     """The values are near the size at which they begin to be stored apart from their keys."""
     key, other = dice.sample(("a", "b", "c"), 2)
@@ -131,7 +141,7 @@ def replies_are_those_of_redis(options):
 
 
 CASES = [the_log_gets_what_changed, many_bits_take_little_memory, bad_offsets_change_nothing,
-         a_reply_keeps_the_bytes_that_were_read, replies_are_those_of_redis]
+         a_reply_keeps_the_bytes_that_were_read, a_transaction_caches_an_estimate_once, replies_are_those_of_redis]
 
 
 def main():

@@ -123,6 +123,7 @@ def followers_redirect(group, leader, follower):
     until(lambda: client.ask("KEYS", "d*"), "it has the keys")
     equal(talk(client, "ASKING; READONLY; GET k; PFCOUNT distinct; DEL k"), [b"OK", b"OK", b"v", 2, there])
     equal(talk(client, "MULTI; GET k; EXEC")[2], [b"v"])
+    equal(talk(client, "MULTI; PFCOUNT distinct; EXEC")[2], [2])
     equal(talk(client, "XREAD STREAMS s 0; XREAD BLOCK 0 STREAMS k 0; WATCH k"), [None, there, there])
     equal(talk(client, "MULTI; CLIENT TRACKING ON; GET k; EXEC")[3], there)
     for way_back in ("READWRITE", "RESET", "CLIENT TRACKING ON"):
