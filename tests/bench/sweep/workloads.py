@@ -112,6 +112,7 @@ def hyperloglogs() -> Iterator[Workload]:
                   fill=chain(in_chunks("PFADD monday", str), in_chunks("PFADD tuesday", str, first=500)))
     yield row("pfadd", lambda s: f"PFADD monday {s.any + s.size // 2}")
     yield row("pfcount", lambda s: "PFCOUNT monday")
+    yield row("pfcount-in-multi", lambda s: ["MULTI", "PFCOUNT monday", "PFCOUNT tuesday", "EXEC"], pipeline=4)
     yield row("pfcount-union", lambda s: "PFCOUNT monday tuesday", **HEAVY)
     yield row("pfmerge", lambda s: "PFMERGE week monday tuesday", **HEAVY)
 
@@ -151,6 +152,10 @@ def sets() -> Iterator[Workload]:
     yield row("sunionstore", lambda s: "SUNIONSTORE result set other", **HEAVY)
     yield Workload("set", "integers", lambda s: [f"SADD ids {s.beyond}", f"SREM ids {s.number}"], 40, "members",
                    in_chunks("SADD ids", str))
+    row = partial(Workload, "set", size=40, unit="members", pipeline=4,
+                  fill=chain(in_chunks("SADD ids", str), in_chunks("SADD even", lambda n: str(2 * n))))
+    yield row("sdiffstore-integers", lambda s: "SDIFFSTORE result ids even")
+    yield row("sinter-integers", lambda s: "SINTER ids even")
 
 
 def sorted_sets() -> Iterator[Workload]:
@@ -210,6 +215,23 @@ def batches() -> Iterator[Workload]:
               lambda s: [f"ZADD board {new(s, '{number}.5 {name}')}", f"ZREM board {new(s, '{name}')}"], fill=members)
     yield row("sorted-set", "zadd-100", lambda s: "ZADD board " + " ".join(f"{s.any} player:{s.any}" for _ in range(100)),
               fill=members)
+
+
+def tiny_collections() -> Iterator[Workload]:
+    """Commands on a few elements, in which the fixed cost of a command counts most."""
+    def elements(step: Step, pattern: str) -> str:
+        return " ".join(pattern.format(at=at, number=step.number) for at in range(step.size))
+
+    row = partial(Workload, size=4, unit="elements")
+    yield row("hash", "hset-all", lambda s: f"HSET user:{s.number % 100} {elements(s, 'field:{at} {number}')}")
+    yield row("set", "create-del", lambda s: [f"SADD tags {elements(s, 'tag:{at}')}", "DEL tags"])
+    yield row("list", "create-del", lambda s: [f"RPUSH jobs {elements(s, 'job:{at}')}", "DEL jobs"])
+    yield row("set", "sinterstore-tiny", lambda s: "SINTERSTORE result tags other", pipeline=4,
+              fill=chain(in_chunks("SADD tags", lambda n: f"tag:{n}"), in_chunks("SADD other", lambda n: f"tag:{2 * n}")))
+    yield row("sorted-set", "zrangestore", lambda s: "ZRANGESTORE result board 0 -1", pipeline=4,
+              fill=in_chunks("ZADD board", lambda n: f"{n} player:{n}"))
+    yield row("generic", "sort-store", lambda s: "SORT list STORE result", pipeline=4,
+              fill=in_chunks("RPUSH list", lambda n: str(n * 7919 % 1009)))
 
 
 def streams() -> Iterator[Workload]:
@@ -328,6 +350,6 @@ def searches() -> Iterator[Workload]:
                          each(lambda n: ("HSET", f"point:{n}", "at", vector(n)))), **HEAVY)
 
 
-SUBJECTS = (strings, keyspace, bitmaps, hyperloglogs, hashes, sets, sorted_sets, lists, batches, streams, places,
-            transactions, scripts, messages, administration, documents, searches)
+SUBJECTS = (strings, keyspace, bitmaps, hyperloglogs, hashes, sets, sorted_sets, lists, batches, tiny_collections,
+            streams, places, transactions, scripts, messages, administration, documents, searches)
 WORKLOADS = [workload for subject in SUBJECTS for workload in subject()]
