@@ -260,6 +260,21 @@ blitzdb_status bzd_txn_reserve_bytes(struct bzd_txn *txn, size_t size) {
     return bzd_buffer_reserve_beyond(&txn->records, txn->records_room, size);
 }
 
+/** Returns FORMAT_LIMIT if the log may not name a keyspace. */
+static blitzdb_status admit_keyspace(const struct bzd_txn *txn, unsigned keyspace) {
+    return keyspace < BZD_NARROW_KEYSPACES ? BLITZDB_OK
+                                           : bzd_txn_log_need_format(txn->db, BLITZDB_FORMAT_PARTIAL_WRITES);
+}
+
+/**
+ * Makes sure that the log will take `count` records of a keyspace at the commit. An edit in place cannot be
+ * undone, so this makes the checks of the commit in advance.
+ */
+static blitzdb_status promise_log(struct bzd_txn *txn, unsigned keyspace, size_t size, uint32_t count) {
+    const blitzdb_status status = admit_keyspace(txn, keyspace);
+    return status == BLITZDB_OK ? bzd_txn_log_promise(txn->db, size, count, &txn->promised) : status;
+}
+
 blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all) {
     if (!txn->core->logging)
         return BLITZDB_OK;
@@ -267,7 +282,7 @@ blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *rec
         return BLITZDB_FORMAT_LIMIT;
     size_t size = bzd_record_size(record);
     blitzdb_status status = bzd_txn_reserve_bytes(txn, size);
-    return status == BLITZDB_OK && is_all ? bzd_txn_log_promise(txn->db, size, 1, &txn->promised) : status;
+    return status == BLITZDB_OK && is_all ? promise_log(txn, record->keyspace, size, 1) : status;
 }
 
 void bzd_txn_need_format(struct bzd_txn *txn, uint32_t format) {
@@ -390,9 +405,8 @@ static blitzdb_status reserve_room(struct bzd_txn *txn) {
         struct bzd_txn_key *txn_key = &txn->txn_keys[i];
         bool inserts = txn_key->staged != 0 && txn_key->old_ref == 0;
         has_inserts |= inserts;
-        if (txn_key->keyspace >= BZD_NARROW_KEYSPACES && txn_key->change != BZD_CHANGE_NONE &&
-            status == BLITZDB_OK)
-            status = bzd_txn_log_need_format(txn->db, BLITZDB_FORMAT_PARTIAL_WRITES);
+        if (txn_key->change != BZD_CHANGE_NONE && status == BLITZDB_OK)
+            status = admit_keyspace(txn, txn_key->keyspace);
         if (inserts && status == BLITZDB_OK)
             status = bzd_shard_promise_insert(txn_key->shard, txn_key->keyspace);
     }
@@ -443,9 +457,8 @@ blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record
     const size_t staged_size = measure_records(txn, &staged_count);
     const size_t size = bzd_record_size(&records[0]) + (count > 1 ? bzd_record_size(&records[1]) : 0);
     status = bzd_txn_reserve_bytes(txn, size);
-    return status == BLITZDB_OK
-               ? bzd_txn_log_promise(txn->db, staged_size + size, staged_count + count, &txn->promised)
-               : status;
+    return status == BLITZDB_OK ? promise_log(txn, from->keyspace, staged_size + size, staged_count + count)
+                                : status;
 }
 
 static void encode_records(const struct bzd_txn *txn, uint8_t *to) {

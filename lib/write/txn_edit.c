@@ -41,8 +41,7 @@ blitzdb_status bzd_txn_load(struct bzd_txn *txn, const struct bzd_txn_key *txn_k
     return status == BLITZDB_OK ? bzd_tracked_key_push(tracked, value, load) : status;
 }
 
-/** Returns true if a key's entry may get other trees, because no rollback, read view or index needs the old.
- */
+/** Returns true if a key has a stored collection of this type, whose old entry nobody needs. */
 static bool may_swap(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key, unsigned type) {
     return txn_key->present && txn_key->staged == 0 && txn_key->now.collection == type &&
            !bzd_is_optimistic(txn->db) && !bzd_shard_has_views(txn_key->shard) &&

@@ -32,8 +32,8 @@ blitzdb_status bzd_txn_load(struct bzd_txn *txn, const struct bzd_txn_key *txn_k
 
 /**
  * Works like bzd_txn_put(). `is_all` promises that this is the transaction's only change, and that it will
- * commit. If the key keeps its type and its expiry, its entry is then reused, which is much cheaper than
- * replacing it.
+ * commit. The key then keeps its entry and only gets other trees, which is much cheaper. That is not possible
+ * if its type or expiry changes, or if a rollback, a read view or an index needs the old entry.
  */
 blitzdb_status bzd_txn_put_or_swap(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
                                    const struct bzd_value *value, const struct bzd_record *record,

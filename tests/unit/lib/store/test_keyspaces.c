@@ -181,6 +181,32 @@ Test(keyspaces, only_a_write_beyond_the_first_sixteen_needs_format_7) {
     cr_assert_eq(blitzdb_format_used(db), BLITZDB_FORMAT_PARTIAL_WRITES);
 }
 
+/* These writes are made in place, and cannot be undone, so they must be refused before the commit. */
+Test(keyspaces, a_write_that_the_format_limit_refuses_changes_nothing) {
+    const blitzdb_element members[] = {
+        {.data = "x", .size = 1}, {.data = "y", .size = 1}, {.data = "z", .size = 1}};
+    const blitzdb_key source = {"from", 4, 16}, target = {"to", 2, 16};
+    const blitzdb_combine_options store = {sizeof store, .target = &target};
+    uint64_t length;
+    OK(blitzdb_collection_add(in(16), "from", 4, BLITZDB_TYPE_SET, 3, members, 0, NULL));
+    OK(blitzdb_set_add(in(16), "to", 2, "a", 1));
+    OK(blitzdb_format_limit(db, BLITZDB_FORMAT_WHOLE_VALUES));
+
+    const blitzdb_status statuses[] = {
+        blitzdb_set_add(in(16), "to", 2, "b", 1),
+        blitzdb_collection_add(in(16), "to", 2, BLITZDB_TYPE_SET, 3, members, 0, NULL),
+        blitzdb_combine(db, 1, &source, &store, NULL, NULL, NULL),
+        blitzdb_set_move(in(16), "from", 4, "to", 2, "x", 1, NULL),
+        blitzdb_set_remove(in(16), "from", 4, "y", 1)};
+
+    for (size_t i = 0; i < sizeof statuses / sizeof *statuses; i++)
+        cr_assert_eq(statuses[i], BLITZDB_FORMAT_LIMIT);
+    OK(blitzdb_collection_length(in(16), "from", 4, BLITZDB_TYPE_SET, &length));
+    cr_assert_eq(length, 3);
+    OK(blitzdb_collection_length(in(16), "to", 2, BLITZDB_TYPE_SET, &length));
+    cr_assert_eq(length, 1);
+}
+
 static void count_seen(void *seen, const blitzdb_scan_entry *entry) {
     (void)entry;
     ++*(int *)seen;
