@@ -70,7 +70,7 @@ struct bzs_multi {
     unsigned flags;           /**< ::bzs_command_flags of all commands together */
     unsigned traits;          /**< ::bzs_command_traits of all commands together */
     bool may_write;           /**< some command may write */
-    bool may_cache;           /**< A read, which is PFCOUNT, may store its result in its key. */
+    bool may_cache;           /**< There is a PFCOUNT of one key, which may store its estimate there. */
     bool runs_once;           /**< some command cannot be rolled back and repeated */
     blitzdb_section *section; /**< set while EXEC runs, except in a script execution */
     struct bzs_queued **commands;

@@ -72,11 +72,12 @@ static bool has_scripts(const struct bzs_multi *multi) {
 
 /**
  * Begins a section. A transaction that only reads gets write locks if it may cache a result, because it would
- * otherwise compute that result every time. It still runs if the database refuses writes.
+ * otherwise compute that result every time. It keeps read locks if it needs all keys, or if the database
+ * refuses writes.
  */
 static blitzdb_status lock_keys(struct bzs_call *call, const struct bzs_multi *multi,
                                 blitzdb_section_options options, blitzdb_section **section_out) {
-    if (options.kind == BLITZDB_SECTION_READS && multi->may_cache) {
+    if (options.kind == BLITZDB_SECTION_READS && multi->may_cache && !options.whole) {
         options.kind = BLITZDB_SECTION_WRITES;
         if (blitzdb_section_begin(call->db, &options, section_out) == BLITZDB_OK)
             return BLITZDB_OK;
