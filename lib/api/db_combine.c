@@ -356,21 +356,25 @@ static int sift_sources(struct combining *job) {
 /**
  * Computes a set without scores as an array of integers. The array starts with the first source or, for a
  * union, with all sources. Returns false if they do not fit, or if the result could have other members than
- * integers.
+ * integers. A limit ends only the search in the last source, so it also returns false if another search would
+ * be slow.
  */
 static bool combine_integers(const struct combining *job, struct bzd_integer_set *set) {
     const bool intersects = job->options.kind == BLITZDB_INTERSECTION;
-    const bool needs_only_integers =
+    const bool meets_intset =
         intersects && job->count > 1 && bzd_tree_is_intset(job->sources[1].value->trees);
     const size_t appended = job->options.kind == BLITZDB_UNION ? job->count : 1;
+    if (job->options.limit != 0 && job->count != 2 && !meets_intset)
+        return false;
     bzd_integer_set_init(set);
     for (size_t i = 0; i < appended; i++)
-        if (!bzd_integer_set_append(set, job->sources[i].value->trees, needs_only_integers))
+        if (!bzd_integer_set_append(set, job->sources[i].value->trees, meets_intset))
             return false;
     for (size_t i = appended; i < job->count; i++)
         bzd_integer_set_filter(set, job->sources[i].value->trees, intersects,
                                i + 1 == job->count ? job->options.limit : 0);
-    bzd_integer_set_sort(set);
+    if (appended > 1 || wants_members(job))
+        bzd_integer_set_sort(set);
     return true;
 }
 
@@ -381,8 +385,8 @@ static bool combine_integers(const struct combining *job, struct bzd_integer_set
 static __attribute__((noinline)) int collect_integers(struct combining *job) {
     struct bzd_integer_set set;
     bool is_compact;
-    if (has_scores(job->result) || (job->count == 1 && job->options.limit != 0) ||
-        (!wants_members(job) && goes_by_pages(job)) || !combine_integers(job, &set))
+    if (has_scores(job->result) || (!wants_members(job) && goes_by_pages(job)) ||
+        !combine_integers(job, &set))
         return BLITZDB_BUSY;
     job->length = job->members.expected_count = set.count;
     if (job->options.target != NULL &&

@@ -11,6 +11,28 @@
 #include "write/optimistic.h"
 #include "write/parts_log.h"
 
+/**
+ * Keeps the element at a rank of a list, as the only element that the call passes to its caller. An element
+ * in a blob is retained instead of being copied, and `has_taken_blob` is then set. The memory accounting of a
+ * read view assumes that the key still uses a blob that is shared, so the blob is copied while a view is
+ * open. Without `is_all` there may be no key, and so no shard to check for views.
+ */
+static blitzdb_status keep_list_element(struct bzd_editing *editing, uint64_t rank) {
+    const struct bzd_subject *subject = &editing->subject;
+    struct bzd_place place;
+    struct bzd_decoded decoded;
+    bzd_place_at_rank(&place, editing->value.trees, rank);
+    if (bzd_page_sizes(place.page)[place.index] != BZD_BLOB_MARK || !subject->is_all ||
+        bzd_shard_has_views(subject->txn_key->shard)) {
+        bzd_type_decode_name(bzd_place_item(&place), &decoded);
+        return bzd_editing_keep(editing, &decoded.element);
+    }
+    memcpy(editing->taken_room, place.body, BZD_STUB_SIZE);
+    bzd_heap_retain(place.heap, bzd_stub_ref(place.body));
+    editing->has_taken_blob = true;
+    return BLITZDB_OK;
+}
+
 static blitzdb_status find_ranks(const struct bzd_value *value, const blitzdb_range *range,
                                  struct bzd_rank_range *ranks_out) {
     return bzd_type_refuses(value->type, BZD_EDIT_CUT) ? BLITZDB_WRONG_TYPE
@@ -21,7 +43,7 @@ static blitzdb_status take_ranks(struct bzd_editing *editing, const struct bzd_r
                                  const struct bzd_rank_range *ranks) {
     blitzdb_status status = BLITZDB_OK;
     if (request->results.see != NULL && ranks->count == 1 && editing->value.type == &bzd_type_list)
-        status = bzd_editing_keep_list_element(editing, ranks->rank);
+        status = keep_list_element(editing, ranks->rank);
     else if (request->results.see != NULL)
         status = bzd_rank_range_show(&editing->value, ranks, bzd_editing_keep, editing);
     return status == BLITZDB_OK ? bzd_editing_cut(editing, ranks->rank, ranks->count, true) : status;

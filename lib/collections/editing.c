@@ -62,26 +62,6 @@ int bzd_editing_keep(void *editing, const blitzdb_element *element) {
     return bzd_editing_keep_edit(editing, &(struct bzd_edit){.kind = BZD_EDIT_PUT, .element = *element});
 }
 
-/*
- * The memory accounting of a read view assumes that the key still uses a blob that is shared, so the blob is
- * copied while a view is open. Without `is_all` there may be no key, and so no shard to check for views.
- */
-blitzdb_status bzd_editing_keep_list_element(struct bzd_editing *editing, uint64_t rank) {
-    const struct bzd_subject *subject = &editing->subject;
-    struct bzd_place place;
-    struct bzd_decoded decoded;
-    bzd_place_at_rank(&place, editing->value.trees, rank);
-    if (bzd_page_sizes(place.page)[place.index] != BZD_BLOB_MARK || !subject->is_all ||
-        bzd_shard_has_views(subject->txn_key->shard)) {
-        bzd_type_decode_name(bzd_place_item(&place), &decoded);
-        return bzd_editing_keep(editing, &decoded.element);
-    }
-    memcpy(editing->taken_room, place.body, BZD_STUB_SIZE);
-    bzd_heap_retain(place.heap, bzd_stub_ref(place.body));
-    editing->has_taken_blob = true;
-    return BLITZDB_OK;
-}
-
 __attribute__((noinline)) struct bzd_record bzd_editing_record(const struct bzd_editing *editing) {
     const struct bzd_txn_key *txn_key = editing->subject.txn_key;
     struct bzd_record record = {

@@ -2,7 +2,7 @@
  * @file
  * @brief Applies the edits of one call to one collection atomically, and logs them as one record.
  *
- * In general the edits are applied to a copy-on-write copy of the collection, which is staged at the end.
+ * In general the edits are applied to a copy-on-write copy of the collection, which replaces it at the end.
  * Most calls make a single edit, which is atomic by itself, so it is applied *in place* once its record has
  * room. The same holds for a PUT with *piggybacked* edits, which follow it and cannot fail because they need
  * no memory. Several edits are also made in place in three cases. They may all add new elements, which can be
@@ -81,12 +81,6 @@ const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_
  * that returns a status.
  */
 int bzd_editing_keep(void *editing, const blitzdb_element *element);
-/**
- * Keeps the element at a rank of a list, as the only element that the call passes to its caller. If the
- * element is in a blob, the subject has `is_all`, and no read view is open, it retains the blob and sets
- * `has_taken_blob`. Otherwise it copies the element into `taken`.
- */
-blitzdb_status bzd_editing_keep_list_element(struct bzd_editing *editing, uint64_t rank);
 
 /**
  * Applies an edit, like the function `apply` in types/type.h. With `is_last`, the caller promises that no

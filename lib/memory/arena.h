@@ -71,8 +71,7 @@ struct bzd_arena {
      * this arena, unless the owner sets another.
      */
     struct bzd_arena *lender;
-    /** The number of size classes, from the smallest on, that keep a spare run. The owner may raise it from
-     * 0. */
+    /** This many of the smallest size classes keep a spare run. It is 0 unless the owner sets it. */
     uint16_t spare_classes;
     /** Freeing leaves a few idle pages to maintenance. It is false unless the owner sets it. */
     bool keeps_idle_pages;

@@ -12,8 +12,8 @@ enum { BZS_STRING_REPLY_COPIED_MAX = 64 * 1024 };
 
 /**
  * Pins the string of a view entry, which keeps its memory valid until it is sent, and replies with it.
- * Returns false if the string has to be copied instead: in a script or its transaction, or while unsent
- * replies have pinned too much memory.
+ * Returns false if the string has to be copied instead. That is the case in an optimistic transaction, and
+ * while unsent replies have pinned too much memory.
  */
 bool bzs_string_reply_pinned(struct bzs_call *call, const blitzdb_view_entry *entry);
 
