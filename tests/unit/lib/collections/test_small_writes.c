@@ -59,17 +59,33 @@ Test(small_writes, a_stored_result_takes_only_a_page_if_the_type_and_the_expiry_
     cr_assert_str_eq(all(db, "k"), "x y z later");
 }
 
-Test(small_writes, a_read_view_keeps_the_old_collection) {
+Test(small_writes, a_read_view_keeps_the_old_collection_and_is_charged_for_it) {
+    enum { COUNT = 20000, NAME_SIZE = 8 };
     blitzdb_read_view *view;
+    blitzdb_read_view_info info = BLITZDB_READ_VIEW_INFO_INIT;
     OK(add(db, "source", SET, "x y", 0));
-    OK(add(db, "k", SET, "old", 0));
+    fill("k", SET, 0, COUNT, 0);
     OK(blitzdb_read_view_open(db, NULL, &view));
 
     OK(blitzdb_combine(db, 1, &source, &into_target, NULL, NULL, NULL));
 
-    cr_assert_str_eq(all(blitzdb_read_view_handle(view, 0), "k"), "old");
+    cr_assert_eq(length(blitzdb_read_view_handle(view, 0), "k"), COUNT);
     cr_assert_str_eq(all(db, "k"), "x y");
+    OK(blitzdb_read_view_describe(view, &info));
+    cr_assert_geq(info.memory_bytes, COUNT * NAME_SIZE);
     blitzdb_read_view_close(view);
+}
+
+Test(small_writes, an_index_follows_several_edits) {
+    const blitzdb_field field = {"a", BLITZDB_FIELD_NUMBER, .flags = BLITZDB_FIELD_UNIQUE};
+    const blitzdb_index index = {sizeof index, "i", HASH, .fields = &field, .field_count = 1};
+    OK(blitzdb_index_create(db, &index, NULL));
+    OK(add(db, "k", HASH, "a=1 b=1", 0));
+
+    OK(add(db, "k", HASH, "a=2 b=2", 0));
+
+    cr_assert_neq(add(db, "other", HASH, "a=2", 0), BLITZDB_OK);
+    OK(add(db, "other", HASH, "a=1", 0));
 }
 
 Test(small_writes, fields_that_get_an_expiry_together_are_removed) {
