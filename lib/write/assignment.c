@@ -55,14 +55,15 @@ bool bzd_assignment_may_name_source(struct bzd_txn *txn, const struct bzd_txn_ke
 /**
  * Returns true if a record should name the source of a copy. Such a record interrupts a parallel replay, so a
  * tiny collection is repeated instead. A replica of release 0.1.1 gets a COPY record only for a large
- * collection, as in that release.
+ * collection, as in that release, and only if it can name the keyspace of the source.
  */
 static bool is_worth_naming(const struct bzd_assignment *assignment, const struct bzd_core *core) {
     enum { SAVED_BYTES_MIN = 128 };
-    return assignment->source != NULL &&
-           (is_large(assignment) ||
-            (!core->logs_whole_values &&
-             bzd_value_bytes(&assignment->value) >= assignment->source->key.size + SAVED_BYTES_MIN));
+    const struct bzd_txn_key *source = assignment->source;
+    if (source == NULL || (core->logs_whole_values && source->keyspace >= BZD_NARROW_KEYSPACES))
+        return false;
+    return is_large(assignment) || (!core->logs_whole_values && bzd_value_bytes(&assignment->value) >=
+                                                                    source->key.size + SAVED_BYTES_MIN);
 }
 
 /** Chooses and completes the record that assigns the collection to the key. */

@@ -207,6 +207,25 @@ Test(keyspaces, a_write_that_the_format_limit_refuses_changes_nothing) {
     cr_assert_eq(length, 1);
 }
 
+/* A record that names keyspace 16 as its source would need format 7, so the log gets the elements. */
+Test(keyspaces, a_copy_under_the_format_limit_does_not_name_a_wide_keyspace) {
+    enum { ELEMENTS = 100, ELEMENT_SIZE = 1000 };
+    static const char element[ELEMENT_SIZE];
+    const blitzdb_key source = {"list", 4, 16}, target = {"list", 4, 0};
+    uint64_t length;
+    for (int i = 0; i < ELEMENTS; i++)
+        OK(blitzdb_list_push(in(16), "list", 4, BLITZDB_LIST_TAIL, element, sizeof element));
+    OK(blitzdb_format_limit(db, BLITZDB_FORMAT_WHOLE_VALUES));
+    const uint64_t before = read_stats().log_position;
+
+    OK(blitzdb_copy(db, &source, &target, 0));
+
+    cr_assert_geq(read_stats().log_position - before, ELEMENTS * ELEMENT_SIZE);
+    wide_reopen();
+    OK(blitzdb_collection_length(db, "list", 4, BLITZDB_TYPE_LIST, &length));
+    cr_assert_eq(length, ELEMENTS);
+}
+
 static void count_seen(void *seen, const blitzdb_scan_entry *entry) {
     (void)entry;
     ++*(int *)seen;
