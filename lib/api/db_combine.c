@@ -156,13 +156,17 @@ static int by_size(const void *a, const void *b) {
 
 static blitzdb_status take_sources(struct combining *job, blitzdb *const handles[]) {
     const blitzdb_combine_options *options = &job->options;
+    bool only_counts_sets = !wants_members(job);
     for (size_t i = 0; i < job->count; i++) {
         const struct bzd_value *value = &handles[i]->scope->value->value;
         if (bzd_check_type(value, options->type) != BLITZDB_OK &&
             bzd_check_type(value, BLITZDB_TYPE_SET) != BLITZDB_OK)
             return BLITZDB_WRONG_TYPE;
         job->sources[i] = (struct source){value, options->weights != NULL ? options->weights[i] : 1, i};
+        only_counts_sets &= value->type != &bzd_type_sorted_set;
     }
+    if (only_counts_sets) /* A count needs no scores, and the methods for plain sets are faster. */
+        bzd_value_init(job->result, job->result->trees->home, &bzd_type_set);
     const size_t fixed = options->kind == BLITZDB_DIFFERENCE;
     if (job->count > 1 && (options->kind != BLITZDB_UNION || has_scores(job->result)))
         qsort(job->sources + fixed, job->count - fixed, sizeof *job->sources, by_size);

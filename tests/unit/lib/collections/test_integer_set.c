@@ -75,6 +75,10 @@ static void expect_result(const blitzdb_combine_options *options, size_t count, 
 /** Counts, returns and stores one combination. */
 static void check_combination(uint32_t kind, size_t count, uint64_t limit) {
     blitzdb_combine_options options = {.struct_size = sizeof options, .kind = kind, .limit = limit};
+    blitzdb_combine_options scored = options;
+    scored.type = BLITZDB_TYPE_SORTED_SET;
+    OK(blitzdb_combine(db, count, sources, &scored, NULL, NULL, &outcome));
+    expect_result(&options, count, false);
     OK(blitzdb_combine(db, count, sources, &options, NULL, NULL, &outcome));
     expect_result(&options, count, false);
     OK(blitzdb_combine(db, count, sources, &options, mark_seen, NULL, &outcome));
