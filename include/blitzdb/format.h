@@ -4,8 +4,10 @@
  *
  * Format 7 logs only the bytes that a write changes. Version 0.1.1 and earlier refuse it. A database that is
  * limited to format 4 gives the same results, but logs the whole value even if a write changes only a part of
- * it. Format 4 has no JSON documents and no keyspaces from 16 on, so such writes fail with
- * ::BLITZDB_FORMAT_LIMIT.
+ * it. Format 4 has no JSON documents and no keyspaces from 16 on, so a write that would have to log either
+ * fails with ::BLITZDB_FORMAT_LIMIT. That includes a write that would have to evict a key from such a
+ * keyspace. In consensus mode, the expired keys and fields of those keyspaces stay in memory until the limit
+ * is raised.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */

@@ -74,19 +74,20 @@ static blitzdb_status list_expired(const struct bzd_value *value, int64_t now_ms
 
 /**
  * Calls bzd_tree_expire(), and logs `record`, which lists the removed elements. Returns false, and logs
- * nothing, if the log has no room or bzd_tree_expire() returns false.
+ * nothing, if the log refuses the record or bzd_tree_expire() returns false.
  */
 static bool expire_as_recorded(const struct piece *piece, struct bzd_value *value,
                                const struct bzd_record *record) {
     struct bzd_log *log = &piece->core->log;
     size_t size = bzd_record_size(record);
-    if (size > BZD_LOG_RECORD_MAX || bzd_log_promise(log, size) != BLITZDB_OK)
+    if (size > BZD_LOG_RECORD_MAX ||
+        bzd_txn_log_need_format(&piece->core->handles[0][0], bzd_record_format_of(record)) != BLITZDB_OK ||
+        bzd_log_promise(log, size) != BLITZDB_OK)
         return false;
     if (!bzd_tree_expire(value->trees, piece->now_ms)) {
         bzd_log_withdraw(log, size);
         return false;
     }
-    bzd_log_need_format(log, bzd_record_format_of(record));
     (void)bzd_record_encode(bzd_log_append_anyway(log, size), record);
     (void)bzd_log_append_end(log, size, 1);
     value->version++;
