@@ -360,8 +360,8 @@ static int sift_sources(struct combining *job) {
 /**
  * Computes a set without scores as an array of integers. The array starts with the first source or, for a
  * union, with all sources. Returns false if they do not fit, or if the result could have other members than
- * integers. A limit ends only the search in the last source, so it also returns false if another search would
- * be slow.
+ * integers. A limit ends only the search in the last source early. With a limit, the array is therefore used
+ * only if there are two sources, or if the second source is an intset, which is fast to search.
  */
 static bool combine_integers(const struct combining *job, struct bzd_integer_set *set) {
     const bool intersects = job->options.kind == BLITZDB_INTERSECTION;

@@ -55,7 +55,7 @@ bool bzd_assignment_may_name_source(struct bzd_txn *txn, const struct bzd_txn_ke
 /**
  * Returns true if a record should name the source of a copy. Such a record interrupts a parallel replay, so a
  * tiny collection is repeated instead. A replica of release 0.1.1 gets a COPY record only for a large
- * collection, as in that release, and only if it can name the keyspace of the source.
+ * collection, as in that release, and only if the source's keyspace is below 16.
  */
 static bool is_worth_naming(const struct bzd_assignment *assignment, const struct bzd_core *core) {
     enum { SAVED_BYTES_MIN = 128 };

@@ -260,7 +260,7 @@ blitzdb_status bzd_txn_reserve_bytes(struct bzd_txn *txn, size_t size) {
     return bzd_buffer_reserve_beyond(&txn->records, txn->records_room, size);
 }
 
-/** Returns FORMAT_LIMIT if the log may not name a keyspace. */
+/** Raises the log's format if a keyspace needs that, or returns FORMAT_LIMIT if it may not be raised. */
 static blitzdb_status admit_keyspace(const struct bzd_txn *txn, unsigned keyspace) {
     return keyspace < BZD_NARROW_KEYSPACES ? BLITZDB_OK
                                            : bzd_txn_log_need_format(txn->db, BLITZDB_FORMAT_PARTIAL_WRITES);

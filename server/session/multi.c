@@ -134,6 +134,7 @@ bool bzs_multi_add(struct bzs_multi *multi, const struct bzs_command *command, c
     multi->memory_bytes += size + sizeof(struct bzs_queued *);
     multi->flags |= command->flags;
     multi->may_write |= bzs_command_may_write(command);
+    /* Only PFCOUNT has this flag and this trait, and it caches an estimate only if it has one key. */
     multi->may_cache |=
         argc == 2 && (command->flags & BZS_READONLY) != 0 && (command->traits & BZS_PUBLISHES) != 0;
     multi->runs_once |= (command->flags & BZS_NOSCRIPT) != 0 && (command->traits & BZS_RUNS_SCRIPT) == 0;
