@@ -221,3 +221,11 @@ bool bzd_record_is_extended_declaration(const struct bzd_record *record) {
     return bzd_declaration_has_name(record->key) && record->value.size > 0 &&
            *(const uint8_t *)record->value.data != 1;
 }
+
+uint32_t bzd_record_format_of(const struct bzd_record *record) {
+    if (record->keyspace >= BZD_NARROW_KEYSPACES || record->collection == BLITZDB_TYPE_JSON ||
+        (bzd_record_is_copy(record->type) && record->number >= BZD_NARROW_KEYSPACES) ||
+        (record->type == BZD_RECORD_ATTACH && bzd_record_is_extended_declaration(record)))
+        return 7;
+    return record->collection == BLITZDB_TYPE_STREAM ? 4 : bzd_record_format(record->type);
+}

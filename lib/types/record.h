@@ -170,13 +170,7 @@ bool bzd_declaration_has_name(struct bzd_slice name);
 bool bzd_record_is_extended_declaration(const struct bzd_record *record);
 
 /** Returns the oldest format that can hold this record. */
-static inline uint32_t bzd_record_format_of(const struct bzd_record *record) {
-    if (record->keyspace >= BZD_NARROW_KEYSPACES || record->collection == BLITZDB_TYPE_JSON ||
-        (bzd_record_is_copy(record->type) && record->number >= BZD_NARROW_KEYSPACES) ||
-        (record->type == BZD_RECORD_ATTACH && bzd_record_is_extended_declaration(record)))
-        return 7;
-    return record->collection == BLITZDB_TYPE_STREAM ? 4 : bzd_record_format(record->type);
-}
+uint32_t bzd_record_format_of(const struct bzd_record *record);
 
 /** Returns true if a record depends only on its own key, so that other records can be applied in parallel. */
 static inline bool bzd_record_is_independent(enum bzd_record_type type) {
