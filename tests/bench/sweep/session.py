@@ -38,7 +38,7 @@ def cluster_options(is_own: bool) -> list[str]:
 
 @contextlib.contextmanager
 def started(program: str, is_own: bool, has_log: bool, is_cluster: bool, parent: Optional[str]) -> Iterator[Server]:
-    """Runs a server with its default number of threads on all processors. The caller waits until it is ready."""
+    """Runs a server with its default number of threads on all processors."""
     command = [program, "--port", "{port}", "--bind", "127.0.0.1", "--save", ""]
     if has_log:
         command += ["--dir", "{dir}/data", "--appendonly", "yes", "--appendfsync", "everysec"]
@@ -50,6 +50,7 @@ def started(program: str, is_own: bool, has_log: bool, is_cluster: bool, parent:
         server = Server("BlitzDB" if is_own else "Redis", "log" if has_log else "memory", command, processors,
                         os.path.abspath(folder))
         try:
+            server.wait_until_ready()  # Until the server listens, the next one could be given the same port.
             yield server
         finally:
             server.process.kill()
