@@ -7,7 +7,7 @@
  * it. Format 4 has no JSON documents and no keyspaces from 16 on, so a write that would have to log either
  * fails with ::BLITZDB_FORMAT_LIMIT. That includes a write that would have to evict a key from such a
  * keyspace. In consensus mode, an expired key or field of such a keyspace stays in memory until the limit is
- * raised, and so can the keys of other keyspaces that expire after it.
+ * raised.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */

@@ -195,11 +195,36 @@ static void switch_partition(struct piece *piece, struct bzd_partition *next) {
     piece->removed = 0;
 }
 
+/** Returns true if removals from a partition would need records that blitzdb_format_limit() forbids. */
+static bool is_postponed(const struct piece *piece, const struct bzd_partition *partition) {
+    return partition != NULL && partition->keyspace >= BZD_NARROW_KEYSPACES && piece->core->uses_consensus &&
+           piece->core->logs_whole_values;
+}
+
+/** Returns the partition that is due first among those whose expiry is not postponed, or NULL. */
+static struct bzd_partition *find_due(struct piece *piece) {
+    struct bzd_partition *first = bzd_shard_find_due(piece->shard, piece->now_ms);
+    if (!is_postponed(piece, first))
+        return first;
+    first = NULL;
+    int64_t until_ms = piece->now_ms;
+    for (unsigned keyspace = 0; keyspace < BZD_NARROW_KEYSPACES; keyspace++) {
+        struct bzd_partition *partition = bzd_shard_partition(piece->shard, keyspace);
+        const int64_t due_ms = bzd_partition_due_ms(partition);
+        if (due_ms <= until_ms) {
+            first = partition;
+            until_ms = due_ms;
+        }
+    }
+    return first;
+}
+
 /** Visits the ranges in which reads have met expired keys. They come before all others that are due. */
 static void visit_reported(struct piece *piece) {
     for (unsigned i = 0; i < BZD_REPORTED_MAX; i++) {
         uint32_t hash;
-        switch_partition(piece, bzd_shard_take_report(piece->shard, i, &hash));
+        struct bzd_partition *reported = bzd_shard_take_report(piece->shard, i, &hash);
+        switch_partition(piece, is_postponed(piece, reported) ? NULL : reported);
         for (unsigned kind = 0; piece->partition != NULL && kind < BZD_DEADLINE_KINDS; kind++) {
             const struct bzd_deadlines *index = &piece->partition->deadlines[kind];
             if (bzd_deadlines_earliest(index) <= piece->now_ms)
@@ -247,14 +272,20 @@ static void end_piece(struct piece *piece) {
     bzd_rwlock_write_release(&piece->shard->lock);
 }
 
-/** Does one piece and adds its cost to the round. Returns false if it could not remove what is due. */
-static bool expire_in_shard(struct bzd_core *core, struct bzd_shard *shard, int64_t now_ms, uint32_t *cost) {
+enum outcome {
+    FINISHED,   /**< Nothing else can be removed from the shard now. */
+    UNFINISHED, /**< The piece has used up its time. */
+    FAILED,
+};
+
+/** Does one piece and adds its cost to the round. */
+static enum outcome expire_in_shard(struct bzd_core *core, struct bzd_shard *shard, int64_t now_ms,
+                                    uint32_t *cost) {
     struct piece piece;
     begin_piece(&piece, core, shard, now_ms);
     if (atomic_exchange(&shard->has_reports, false))
         visit_reported(&piece);
-    while (!piece.has_failed && !is_over(&piece) &&
-           (piece.partition = bzd_shard_find_due(shard, piece.now_ms)) != NULL) {
+    while (!piece.has_failed && !is_over(&piece) && (piece.partition = find_due(&piece)) != NULL) {
         for (bool has_more = true; has_more && !piece.has_failed && !is_over(&piece);) {
             has_more = visit_next(&piece, BZD_KEY_DEADLINES);
             has_more |= visit_next(&piece, BZD_ELEMENT_DEADLINES);
@@ -263,7 +294,7 @@ static bool expire_in_shard(struct bzd_core *core, struct bzd_shard *shard, int6
     }
     end_piece(&piece);
     *cost += COST_RANGE + piece.cost;
-    return !piece.has_failed;
+    return piece.has_failed ? FAILED : piece.cost >= PIECE_COST_MAX ? UNFINISHED : FINISHED;
 }
 
 bool bzd_expire_round(struct bzd_core *core) {
@@ -274,9 +305,10 @@ bool bzd_expire_round(struct bzd_core *core) {
     uint32_t index = atomic_load_explicit(&core->expire_shard, memory_order_relaxed);
     for (uint32_t idle = 0; idle < store->shard_count && cost < ROUND_COST_MAX;) {
         struct bzd_shard *shard = &store->shards[index++ % store->shard_count];
-        bool has_work = bzd_shard_due_ms(shard) <= now_ms || atomic_load(&shard->has_reports);
-        has_failed |= has_work && !expire_in_shard(core, shard, now_ms, &cost);
-        idle = has_work && !has_failed ? 0 : idle + 1;
+        const bool has_work = bzd_shard_due_ms(shard) <= now_ms || atomic_load(&shard->has_reports);
+        const enum outcome outcome = has_work ? expire_in_shard(core, shard, now_ms, &cost) : FINISHED;
+        has_failed |= outcome == FAILED;
+        idle = outcome == UNFINISHED && !has_failed ? 0 : idle + 1;
     }
     atomic_store_explicit(&core->expire_shard, index, memory_order_relaxed);
     return cost >= ROUND_COST_MAX && !has_failed;

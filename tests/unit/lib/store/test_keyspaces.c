@@ -226,15 +226,19 @@ Test(keyspaces, a_copy_under_the_format_limit_does_not_name_a_wide_keyspace) {
     cr_assert_eq(length, ELEMENTS);
 }
 
-/* A leader logs the removal of an expired field, and that record names the field's keyspace. */
-Test(keyspaces, a_leader_under_the_format_limit_postpones_the_removal_of_expired_fields) {
-    const blitzdb_element field = {.data = "f", .size = 1};
+static void reopen_as_leader(void) {
     blitzdb_options options = wide_options();
     options.flags |= BLITZDB_OPEN_CONSENSUS;
     OK(blitzdb_close(db));
     OK(blitzdb_open(NULL, &options, &db));
     OK(blitzdb_format_limit(db, BLITZDB_FORMAT_PARTIAL_WRITES));
     OK(blitzdb_consensus_lead(db));
+}
+
+/* A leader logs the removal of an expired field, and that record names the field's keyspace. */
+Test(keyspaces, a_leader_under_the_format_limit_postpones_the_removal_of_expired_fields) {
+    const blitzdb_element field = {.data = "f", .size = 1};
+    reopen_as_leader();
     OK(blitzdb_hash_set(in(16), "h", 1, "f", 1, "v", 1));
     OK(blitzdb_hash_expire_at(in(16), "h", 1, 1, &field, MEM_ENV_START_MS + 100, 0, NULL, NULL));
     OK(blitzdb_format_limit(db, BLITZDB_FORMAT_WHOLE_VALUES));
@@ -249,6 +253,23 @@ Test(keyspaces, a_leader_under_the_format_limit_postpones_the_removal_of_expired
     pump_all(db);
     cr_assert_gt(blitzdb_log_position(db), before);
     cr_assert_eq(count_keys(in(16)), 0);
+}
+
+Test(keyspaces, postponed_removals_do_not_hold_up_the_expiry_of_other_keyspaces) {
+    reopen_as_leader();
+    fill_keys(in(16), 1000, 100);
+    fill_keys(in(15), 1000, 200);
+    fill_keys(db, 20000, 300);
+    OK(blitzdb_format_limit(db, BLITZDB_FORMAT_WHOLE_VALUES));
+
+    mem_env_advance_ms(disk, 1000);
+    pump_all(db);
+    cr_assert_eq(read_stats().keys, 1000);
+    cr_assert_eq(count_keys(in(16)), 1000);
+
+    OK(blitzdb_format_limit(db, BLITZDB_FORMAT_PARTIAL_WRITES));
+    pump_all(db);
+    cr_assert_eq(read_stats().keys, 0);
 }
 
 static void count_seen(void *seen, const blitzdb_scan_entry *entry) {
