@@ -6,6 +6,8 @@
  * A round runs one thread and then two, for MS milliseconds each. The figures are medians over the rounds,
  * and count keys, not batches. The WAL is written below the current directory, and synced each second.
  * The workload set-file is the floor for set-wal: each SET has no WAL, and is also appended to a plain file.
+ * Like the WAL, these files are kept until the last round, because reusing the page cache of a deleted file
+ * is several times cheaper on a virtual machine than taking new pages.
  *
  * Each thread has a processor of its own. The last column is the time in which a cache line moves between the
  * two. It limits all writers that share data, and changes when the host moves a virtual machine's processors.
@@ -64,6 +66,7 @@ struct writer {
     pthread_t thread;
     blitzdb *db;
     const struct workload *workload;
+    const char *dir; /**< where the plain file is created */
     uint64_t seed, written;
 };
 
@@ -84,11 +87,12 @@ struct plain_file {
     char buffer[64 * 1024];
 };
 
-static void open_plain_file(struct plain_file *file) {
-    char name[] = "bench-scaling-XXXXXX";
+static void open_plain_file(struct plain_file *file, const char *dir) {
+    char name[64];
+    (void)snprintf(name, sizeof name, "%s/plain-XXXXXX", dir);
     file->used = 0;
     file->fd = mkstemp(name);
-    if (file->fd < 0 || unlink(name) != 0)
+    if (file->fd < 0)
         err(1, "cannot make a file");
 }
 
@@ -112,7 +116,7 @@ static void *write_until_stopped(void *argument) {
     struct plain_file file;
     check(blitzdb_batch_create(writer->db, &batch));
     if (workload->has_file)
-        open_plain_file(&file);
+        open_plain_file(&file, writer->dir);
     while (!atomic_load_explicit(&is_stopping, memory_order_relaxed)) {
         random = random * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
         const uint64_t key[KEY_SIZE / 8] = {(random >> 32) * key_count >> 32, workload->inserts ? random : 0};
@@ -188,7 +192,7 @@ static double measure_hop_ns(void) {
     return hop_ns;
 }
 
-static void visit(blitzdb *db, const struct workload *workload, unsigned threads, long round,
+static void visit(blitzdb *db, const struct workload *workload, const char *dir, unsigned threads, long round,
                   struct figures *figures) {
     static uint64_t seed;
     struct writer writers[2];
@@ -197,7 +201,7 @@ static void visit(blitzdb *db, const struct workload *workload, unsigned threads
     double written = 0;
     is_stopping = false;
     for (unsigned i = 0; i < threads; i++) {
-        writers[i] = (struct writer){.db = db, .workload = workload, .seed = ++seed};
+        writers[i] = (struct writer){.db = db, .workload = workload, .dir = dir, .seed = ++seed};
         writers[i].thread = start_thread(i, write_until_stopped, &writers[i]);
     }
     poll(NULL, 0, (int)visit_ms);
@@ -253,17 +257,17 @@ static void measure(const struct workload *workload) {
     blitzdb *db;
     struct figures one, two;
     double ratios[ROUNDS_MAX], hops_ns[ROUNDS_MAX];
+    if (mkdtemp(dir) == NULL)
+        err(1, "cannot make a directory");
     if (workload->is_logged) {
-        if (mkdtemp(dir) == NULL)
-            err(1, "cannot make a directory");
         options.durability = BLITZDB_DURABILITY_INTERVAL;
         options.background = BLITZDB_BACKGROUND_THREAD;
     }
     check(blitzdb_open(workload->is_logged ? dir : NULL, &options, &db));
     fill(db, workload);
     for (long round = 0; round < round_count; round++) {
-        visit(db, workload, 1, round, &one);
-        visit(db, workload, 2, round, &two);
+        visit(db, workload, dir, 1, round, &one);
+        visit(db, workload, dir, 2, round, &two);
         ratios[round] = two.rate[round] / one.rate[round];
         hops_ns[round] = measure_hop_ns();
     }
@@ -271,8 +275,7 @@ static void measure(const struct workload *workload) {
            median(two.rate), median(ratios), median(one.cpu_ns), median(two.cpu_ns), median(two.sleeps),
            median(hops_ns));
     check(blitzdb_close(db));
-    if (workload->is_logged)
-        nftw(dir, remove_file, 8, FTW_DEPTH | FTW_PHYS);
+    nftw(dir, remove_file, 8, FTW_DEPTH | FTW_PHYS);
 }
 
 int main(int argc, char **argv) {
