@@ -188,6 +188,7 @@ static blitzdb_status run_set_ids(struct bzd_stream_update *update) {
     const struct bzd_stream_head head = {
         keeps_added ? old.gone : info->added - bzd_rows_left(&entries), info->last_id,
         keeps_removed_id ? old.max_removed_id : info->max_removed_id, old.groups_ever};
+    update->next_edit = BZD_THEN_NOTHING;
     bzd_stream_update_put_head(update, &head);
     return BLITZDB_OK;
 }

@@ -21,6 +21,8 @@ static blitzdb_status run_create_group(struct bzd_stream_update *update) {
         return BLITZDB_CONDITION_FAILED;
     struct bzd_stream_head head = bzd_rows_head(update->now);
     update->group = (struct bzd_stream_group){.number = head.groups_ever++};
+    /* run_set_group() reads the head too, but not the field that changes here. */
+    update->next_edit = BZD_THEN_A_PUT;
     bzd_stream_update_put_head(update, &head);
     return run_set_group(update);
 }
@@ -56,6 +58,7 @@ static blitzdb_status run_remove_group(struct bzd_stream_update *update) {
         bzd_rows_of_consumers(&rows, update->now, section, update->group.number);
         bzd_stream_update_cut(update, rows.ranks);
     }
+    update->next_edit = BZD_THEN_NOTHING;
     (void)bzd_stream_update_remove(update, bzd_name_of_group(update->call.group));
     return BLITZDB_OK;
 }

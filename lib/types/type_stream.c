@@ -181,11 +181,35 @@ static bool is_before(const struct bzd_bound *bound, struct bzd_slice item) {
     return compare((const struct search *)bound, item) < 0;
 }
 
+/**
+ * Walks to where a name without an id is or belongs. Such rows come first, and most streams have few of them,
+ * so a walk is faster than a search. Returns false if the name is not near the beginning.
+ */
+static bool walk_from_start(const struct bzd_tree *tree, const struct search *search,
+                            struct bzd_place *place) {
+    enum { STEPS_MAX = 32, STEPS_FOR_COMPARISON = 8 };
+    const uint8_t section = (uint8_t)(search->bound.key >> 56);
+    bzd_place_at_rank(place, tree, 0);
+    for (int steps = STEPS_MAX; steps > 0 && place->page != NULL; steps--) {
+        const struct bzd_slice item = bzd_place_item(place);
+        const uint8_t *at = item.data, own_section = at[has_id(at) ? 0 : FRONT_SIZE];
+        if (own_section > section || (own_section == section && compare(search, item) >= 0))
+            return true;
+        steps -= own_section == section ? STEPS_FOR_COMPARISON : 0;
+        if (!bzd_place_step(place, false))
+            break;
+    }
+    return false;
+}
+
 /** Moves to where a name is or belongs, and returns true if it is there. */
 static bool seek_parts(const struct bzd_tree *tree, struct bzd_slice first, struct bzd_slice rest,
                        struct bzd_place *place) {
     const struct search search = {{key_of_parts(first, rest), is_before, first}, rest};
-    return bzd_place_at_bound(place, tree, &search.bound) && compare(&search, bzd_place_item(place)) == 0;
+    const bool is_early = search.bound.key >> 56 <= BZD_ROW_GROUP;
+    return ((is_early && walk_from_start(tree, &search, place)) ||
+            bzd_place_at_bound(place, tree, &search.bound)) &&
+           compare(&search, bzd_place_item(place)) == 0;
 }
 
 static bool seek(const struct bzd_tree *tree, const struct bzd_row_name *name, struct bzd_place *place) {
