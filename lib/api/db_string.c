@@ -120,11 +120,12 @@ static INLINE void copy_on_path(bool is_common, uint8_t *to, const uint8_t *from
         copy_shared(to, from, size);
 }
 
-/* Each path is compiled twice: for keyspace 0 (`is_first`), and for the other keyspaces. */
-BZD_WITH_AES static blitzdb_status get_in_other(blitzdb *db, const void *key, size_t key_size, void *buffer,
-                                                size_t buffer_size, size_t *value_size_out);
-BZD_WITH_AES static blitzdb_status set_in_other(blitzdb *db, const void *key, size_t key_size,
-                                                const void *value, size_t value_size);
+/* Each path is compiled twice: for keyspace 0 (`is_first`), and for any keyspace. */
+BZD_WITH_AES static blitzdb_status get_in_any_keyspace(blitzdb *db, const void *key, size_t key_size,
+                                                       void *buffer, size_t buffer_size,
+                                                       size_t *value_size_out);
+BZD_WITH_AES static blitzdb_status set_in_any_keyspace(blitzdb *db, const void *key, size_t key_size,
+                                                       const void *value, size_t value_size);
 
 BZD_WITH_AES static INLINE blitzdb_status get(blitzdb *db, const void *key, size_t key_size, void *buffer,
                                               size_t buffer_size, size_t *value_size_out, bool is_first) {
@@ -135,10 +136,10 @@ BZD_WITH_AES static INLINE blitzdb_status get(blitzdb *db, const void *key, size
     blitzdb *volatile kept_db = db;
     const void *volatile kept_key = key;
     const struct bzd_fast_path *fast_path = atomic_load_explicit(&db->fast_path, memory_order_relaxed);
-    struct bzd_shard *const *shards = is_first ? fast_path->shards : fast_path->other_shards;
+    struct bzd_shard *const *shards = is_first ? fast_path->first_shards : fast_path->shards;
     if (!LIKELY(shards != NULL))
-        return (is_first ? get_in_other : bzd_get_any)(db, key, key_size, buffer, buffer_size,
-                                                       value_size_out);
+        return (is_first ? get_in_any_keyspace : bzd_get_any)(db, key, key_size, buffer, buffer_size,
+                                                              value_size_out);
     struct look look = begin(db, fast_path, shards, key, key_size);
     struct bzd_shard *shard = look.shard;
     if (!LIKELY(bzd_rwlock_read_try(&shard->lock)))
@@ -206,8 +207,29 @@ static __attribute__((noinline)) void before_overwrite(struct bzd_shard *shard, 
 }
 
 /**
- * The fast path of a SET, which overwrites a value of the same size in place. It applies only if the write
- * needs nothing but a log record and before_overwrite(). Otherwise it calls the general path.
+ * Returns the address of the key's value if a value of `value_size` bytes can overwrite it, or else NULL.
+ * The shard is locked.
+ */
+BZD_WITH_AES static INLINE uint8_t *find_same_size(struct look *look, unsigned keyspace, const uint8_t *key,
+                                                   size_t key_size, size_t *value_size) {
+    if (!find(look, keyspace, key, key_size) || !LIKELY(look->block[2] == *value_size))
+        return NULL;
+    /* Without this barrier, the compiler uses the entry's size, which is still being loaded. */
+    __asm__("" : "+r"(*value_size));
+    uint8_t *old_value = look->block + BZD_ENTRY_SMALL_HEADER + key_size;
+    /* A store requests its cache line only after all earlier instructions have finished. */
+    bzd_prefetch(old_value + *value_size / 2);
+    bzd_prefetch(old_value + *value_size - 1);
+    return old_value;
+}
+
+static INLINE uint8_t slow_reasons_of(const struct bzd_fast_path *fast_path) {
+    return atomic_load_explicit(&fast_path->slow_reasons, memory_order_relaxed);
+}
+
+/**
+ * Overwrites a value of the same size in place, if the write needs nothing but a log record and
+ * before_overwrite(). Otherwise it calls the general path.
  */
 BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key, size_t key_size,
                                                    const void *value, size_t value_size, bool has_log,
@@ -215,9 +237,9 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
     blitzdb *volatile kept_db = db;
     const void *volatile kept_key = key;
     const struct bzd_fast_path *fast_path = atomic_load_explicit(&db->fast_path, memory_order_relaxed);
-    struct bzd_shard *const *shards = is_first ? fast_path->shards : fast_path->other_shards;
+    struct bzd_shard *const *shards = is_first ? fast_path->first_shards : fast_path->shards;
     if (!LIKELY(shards != NULL))
-        return (is_first ? set_in_other : bzd_set_any)(db, key, key_size, value, value_size);
+        return (is_first ? set_in_any_keyspace : bzd_set_any)(db, key, key_size, value, value_size);
     if (has_log && !LIKELY(bzd_log_is_ready(&db->core->log)))
         goto general;
     struct look look = begin(db, fast_path, shards, key, key_size);
@@ -229,33 +251,20 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
     if (LIKELY(atomic_load_explicit(&kept_db->fast_path, memory_order_relaxed) == fast_path) &&
         LIKELY(core->logging == has_log) &&
         LIKELY(!bzd_shard_may_be_watched(shard, bzd_block_low(look.hash))) &&
-        LIKELY((slow_reasons = atomic_load_explicit(&fast_path->slow_reasons, memory_order_relaxed)) <
-               BZD_SLOW_PATH_LIMIT)) {
+        LIKELY((slow_reasons = slow_reasons_of(fast_path)) < BZD_SLOW_PATH_LIMIT)) {
         uint64_t position = 0;
-        const bool fits = find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size) &&
-                          LIKELY(look.block[2] == value_size);
-        uint8_t *block = look.block;
-        /* Without this barrier, the compiler uses the entry's size, which is still being loaded. */
-        __asm__("" : "+r"(value_size));
-        if (fits) {
-            /*
-             * A store instruction requests its cache line only after all earlier instructions have finished,
-             * so the lines are prefetched.
-             */
-            bzd_prefetch(block + (key_size + value_size) / 2);
-            bzd_prefetch(block + key_size + value_size + BZD_ENTRY_SMALL_HEADER - 1);
-            if (!LIKELY(slow_reasons == 0))
-                before_overwrite(shard, bzd_block_low(look.hash), look.ref);
-        }
-        if (fits && has_log) {
+        uint8_t *old_value =
+            find_same_size(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size, &value_size);
+        if (old_value != NULL && !LIKELY(slow_reasons == 0))
+            before_overwrite(shard, bzd_block_low(look.hash), look.ref);
+        if (old_value != NULL && has_log) {
             const struct bzd_slice name = {kept_key, key_size}, bytes = {value, value_size};
             position = is_first && is_name(key_size)
                            ? append(&core->log, 0, name, bytes)
                            : append_shared(&core->log, fast_path->keyspace, name, bytes);
         }
-        if (fits && (!has_log || LIKELY(position != 0))) {
-            copy_on_path(is_first && (is_name(key_size) || !has_log),
-                         block + BZD_ENTRY_SMALL_HEADER + key_size, value, value_size);
+        if (old_value != NULL && (!has_log || LIKELY(position != 0))) {
+            copy_on_path(is_first && is_name(key_size), old_value, value, value_size);
             bzd_shard_count_write(shard);
             bzd_rwlock_write_release(&shard->lock);
             if (!has_log || LIKELY(bzd_txn_log_is_settled(kept_db, position)))
@@ -280,32 +289,78 @@ set_logged(blitzdb *db, const void *key, size_t key_size, const void *value, siz
     return set_over(db, key, key_size, value, value_size, true, true);
 }
 
+/** Returns true if a write goes to keyspace 0, and needs neither a log record nor other extra work. */
+static INLINE bool is_plain(const blitzdb *db) {
+    const struct bzd_fast_path *fast_path = atomic_load_explicit(&db->fast_path, memory_order_relaxed);
+    return LIKELY(fast_path->first_shards != NULL) && LIKELY(slow_reasons_of(fast_path) == 0) &&
+           LIKELY(!db->core->logging);
+}
+
+/** Finishes a SET for which set_plain() has locked the shard of `hash`, and unlocks the shard. */
+static __attribute__((noinline)) blitzdb_status finish_set(blitzdb *db, const void *key, size_t key_size,
+                                                           const void *value, size_t value_size,
+                                                           uint64_t hash) {
+    struct bzd_store *store = &db->core->store;
+    const struct bzd_spot spot = {&store->shards[bzd_store_shard_index(store, hash)], 0, hash};
+    if (is_plain(db))
+        return bzd_set_locked(db, &spot, bzd_slice_of(key, key_size), bzd_slice_of(value, value_size));
+    bzd_rwlock_write_release(&spot.shard->lock);
+    return bzd_set_any(db, key, key_size, value, value_size);
+}
+
+static __attribute__((noinline, cold)) blitzdb_status wake_and_succeed(struct bzd_rwlock *lock) {
+    bzd_rwlock_wake(lock);
+    return BLITZDB_OK;
+}
+
+/**
+ * The shortest path of a SET, for writes without extra work. For a name it makes only tail calls, so it saves
+ * no registers on the stack. That is enough to let its cache misses overlap with those of the next call.
+ */
+BZD_WITH_AES static INLINE blitzdb_status set_plain(blitzdb *db, const void *key, size_t key_size,
+                                                    const void *value, size_t value_size) {
+    const struct bzd_fast_path *fast_path = atomic_load_explicit(&db->fast_path, memory_order_relaxed);
+    if (!LIKELY(!db->core->has_log))
+        return set_logged(db, key, key_size, value, value_size);
+    if (!LIKELY(fast_path->first_shards != NULL) || !LIKELY(slow_reasons_of(fast_path) == 0))
+        return set_in_any_keyspace(db, key, key_size, value, value_size);
+    blitzdb *volatile kept_db = db;
+    const void *volatile kept_key = key;
+    struct look look = begin(db, fast_path, fast_path->first_shards, key, key_size);
+    struct bzd_shard *shard = look.shard;
+    if (!LIKELY(bzd_rwlock_write_try(&shard->lock)))
+        return bzd_set_any(db, kept_key, key_size, value, value_size);
+    uint8_t *old_value = NULL;
+    if (is_plain(db) && LIKELY(!bzd_shard_may_be_watched(shard, bzd_block_low(look.hash))))
+        old_value = find_same_size(&look, 0, is_name(key_size) ? NULL : kept_key, key_size, &value_size);
+    if (!LIKELY(old_value != NULL))
+        return finish_set(kept_db, kept_key, key_size, value, value_size, bzd_block_low(look.hash));
+    bzd_copy_short(old_value, value, value_size);
+    bzd_shard_count_write(shard);
+    return LIKELY(!bzd_rwlock_write_leave(&shard->lock)) ? BLITZDB_OK : wake_and_succeed(&shard->lock);
+}
+
 BZD_WITH_AES static blitzdb_status set_by_name(blitzdb *db, const void *key, size_t key_size,
                                                const void *value, size_t value_size) {
     SAY(is_name(key_size));
-    if (!LIKELY(!db->core->has_log))
-        return set_logged(db, key, key_size, value, value_size);
-    return set_over(db, key, key_size, value, value_size, false, true);
+    return set_plain(db, key, key_size, value, value_size);
 }
 
 BZD_WITH_AES static blitzdb_status set_by_long_key(blitzdb *db, const void *key, size_t key_size,
                                                    const void *value, size_t value_size) {
     SAY(is_long(key_size));
-    if (!LIKELY(!db->core->has_log))
-        return set_logged(db, key, key_size, value, value_size);
-    return set_over(db, key, key_size, value, value_size, false, true);
+    return set_plain(db, key, key_size, value, value_size);
 }
 
-BZD_WITH_AES static __attribute__((noinline)) blitzdb_status get_in_other(blitzdb *db, const void *key,
-                                                                          size_t key_size, void *buffer,
-                                                                          size_t buffer_size,
-                                                                          size_t *value_size_out) {
+BZD_WITH_AES static __attribute__((noinline)) blitzdb_status
+get_in_any_keyspace(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,
+                    size_t *value_size_out) {
     SAY(is_name(key_size) || is_long(key_size));
     return get(db, key, key_size, buffer, buffer_size, value_size_out, false);
 }
 
 BZD_WITH_AES static __attribute__((noinline)) blitzdb_status
-set_in_other(blitzdb *db, const void *key, size_t key_size, const void *value, size_t value_size) {
+set_in_any_keyspace(blitzdb *db, const void *key, size_t key_size, const void *value, size_t value_size) {
     SAY(is_name(key_size) || is_long(key_size));
     return set_over(db, key, key_size, value, value_size, db->core->has_log, false);
 }
@@ -320,10 +375,15 @@ set_in_other(blitzdb *db, const void *key, size_t key_size, const void *value, s
 #define set_by_long_key bzd_set_any
 #endif
 
+/** Tests a pointer with a branch of its own. The compiler would combine several tests into longer code. */
+static inline bool is_given(const void *pointer) {
+    __asm__ volatile("");
+    return LIKELY(pointer != NULL);
+}
+
 blitzdb_status blitzdb_get(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,
                            size_t *value_size_out) {
-    if (LIKELY(db != NULL) && LIKELY(key != NULL) && LIKELY(buffer != NULL) &&
-        LIKELY(value_size_out != NULL)) {
+    if (is_given(db) && is_given(key) && is_given(buffer) && is_given(value_size_out)) {
         if (LIKELY(is_name(key_size)))
             return get_by_name(db, key, key_size, buffer, buffer_size, value_size_out);
         if (is_long(key_size))
@@ -334,7 +394,7 @@ blitzdb_status blitzdb_get(blitzdb *db, const void *key, size_t key_size, void *
 
 blitzdb_status blitzdb_set(blitzdb *db, const void *key, size_t key_size, const void *value,
                            size_t value_size) {
-    if (LIKELY(db != NULL) && LIKELY(key != NULL) && LIKELY(value != NULL)) {
+    if (is_given(db) && is_given(key) && is_given(value)) {
         if (LIKELY(is_name(key_size)))
             return set_by_name(db, key, key_size, value, value_size);
         if (is_long(key_size))

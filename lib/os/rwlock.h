@@ -97,13 +97,18 @@ static inline void bzd_rwlock_write_acquire(struct bzd_rwlock *lock) {
         bzd_rwlock_write_wait(lock);
 }
 
-static inline void bzd_rwlock_write_release(struct bzd_rwlock *lock) {
+/** Releases the write lock. If this returns true, the caller must call bzd_rwlock_wake(). */
+static inline bool bzd_rwlock_write_leave(struct bzd_rwlock *lock) {
     bzd_rwlock_assert_write_held(lock);
 #ifndef NDEBUG
     lock->write_held = false;
 #endif
     uint64_t before = atomic_fetch_sub_explicit(&lock->state, BZD_RWLOCK_WRITER, memory_order_release);
-    if (__builtin_expect((before & BZD_RWLOCK_QUEUE) != 0, 0))
+    return (before & BZD_RWLOCK_QUEUE) != 0;
+}
+
+static inline void bzd_rwlock_write_release(struct bzd_rwlock *lock) {
+    if (__builtin_expect(bzd_rwlock_write_leave(lock), 0))
         bzd_rwlock_wake(lock);
 }
 

@@ -31,6 +31,7 @@ void bzd_fast_paths_open(struct bzd_fast_paths *fast_paths, const struct bzd_sto
         fast_path->keyspace = (uint8_t)keyspace;
         fast_path->shard_mask = store->shard_count - 1;
         bzd_name_key_init(&fast_path->name_key, &store->hash_key, keyspace);
-        *(keyspace == 0 ? &fast_path->shards : &fast_path->other_shards) = store->shard_at;
+        fast_path->shards = store->shard_at;
+        fast_path->first_shards = keyspace == 0 ? store->shard_at : NULL;
     }
 }

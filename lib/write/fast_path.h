@@ -32,11 +32,9 @@ enum bzd_slow_path_reason {
 };
 
 struct bzd_fast_path {
-    /*
-     * The shards by index. Keyspace 0 uses the first field, because its table is at a fixed offset in the
-     * shard, and other keyspaces use the second. Both are NULL in a closed fast path.
-     */
-    struct bzd_shard *const *shards, *const *other_shards;
+    /** Equals `shards` for keyspace 0, whose table is at a fixed offset in a shard, and is otherwise NULL. */
+    struct bzd_shard *const *first_shards;
+    struct bzd_shard *const *shards; /**< the shards by index, or NULL in a closed fast path */
     uint32_t shard_mask;
     uint8_t keyspace;           /**< the stored keyspace number (see store/keyspaces.h) */
     _Atomic uint8_t tracks_use; /**< a copy of the database's `tracks_use` */
