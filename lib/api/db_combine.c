@@ -342,13 +342,31 @@ static int edit_copy(struct combining *job, const struct source *base) {
     return answer;
 }
 
+/**
+ * Looks up a few members if the caller counts only up to a small limit, because that is often enough and
+ * costs less than comparing one page. Returns true if the limit was reached, and otherwise counts nothing.
+ */
+static bool reaches_limit_early(struct combining *job) {
+    enum { LIMIT_MAX = 4, LOOKUPS = 16 };
+    const struct bzd_value *first = job->sources->value;
+    if (job->options.limit - 1 >= LIMIT_MAX || wants_members(job) || bzd_value_count(first) < 4 * LOOKUPS)
+        return false;
+    if (bzd_rank_range_show(first, &(struct bzd_rank_range){.count = LOOKUPS}, sift, job) != ENOUGH)
+        job->length = 0;
+    return job->length > 0;
+}
+
 /** Collects the members of an intersection or a difference. */
 static int sift_sources(struct combining *job) {
     int answer = 0;
-    job->skipped = goes_by_pages(job) ? 2 : 1;
-    if (job->skipped == 2)
+    job->skipped = 1;
+    if (goes_by_pages(job)) {
+        if (reaches_limit_early(job))
+            return ENOUGH;
+        job->skipped = 2;
         return bzd_tree_show_common(job->sources[0].value->trees, job->sources[1].value->trees, sift_item,
                                     job);
+    }
     while (answer == 0 && belongs_in_table(job, job->last_in_table + 1)) {
         job->skipped = ++job->last_in_table;
         job->table.expected_count = bzd_value_count(job->sources[1].value);

@@ -71,8 +71,9 @@ Test(db_combine, searches_the_largest_source_first) {
     cr_assert_eq(searches, MEMBER_COUNT);
 }
 
-static uint64_t count_common(uint64_t limit) {
-    static const unsigned names[] = {1, 3};
+/** Counts the members that the sources `first` and `first + 2` have in common. */
+static uint64_t count_common(unsigned first, uint64_t limit) {
+    const unsigned names[] = {first, first + 2};
     const blitzdb_key keys[] = {{&names[0], sizeof *names, 0}, {&names[1], sizeof *names, 0}};
     const blitzdb_combine_options options = {.struct_size = sizeof options,
                                              .kind = BLITZDB_INTERSECTION,
@@ -86,13 +87,13 @@ static uint64_t count_common(uint64_t limit) {
 
 /* The common members have the highest scores of the smaller source. */
 Test(db_combine, reaches_the_limit_of_a_count_early) {
-    cr_assert_eq(count_common(10), 0);
+    cr_assert_eq(count_common(1, 10), 0);
     fill(1, 0, 4 * MEMBER_COUNT + 1);
     fill(3, 3 * MEMBER_COUNT, 8 * MEMBER_COUNT);
 
-    cr_assert_eq(count_common(10), 10);
+    cr_assert_eq(count_common(1, 10), 10);
     cr_assert_lt(searches, MEMBER_COUNT / 2);
-    cr_assert_eq(count_common(UINT32_MAX), MEMBER_COUNT + 1);
+    cr_assert_eq(count_common(1, UINT32_MAX), MEMBER_COUNT + 1);
     cr_assert_eq(searches, 4 * MEMBER_COUNT + 1);
 }
 
@@ -104,11 +105,32 @@ Test(db_combine, reaches_the_limit_early_at_every_size) {
         fill(1, 0, size);
         fill(3, size - size / 4, 2 * size);
 
-        cr_assert_eq(count_common(1), 1);
+        cr_assert_eq(count_common(1, 1), 1);
         cr_assert_leq(searches, 8 * 64, "%u members", size);
-        cr_assert_eq(count_common(UINT32_MAX), size / 4);
+        cr_assert_eq(count_common(1, UINT32_MAX), size / 4);
         cr_assert_eq(searches, size);
     }
+}
+
+/* A count with a small limit looks up a few members first. Those must not be counted a second time. */
+Test(db_combine, counts_plain_sets_exactly_up_to_a_small_limit) {
+    enum { SIZE = 600 };
+    fill(0, 0, SIZE);
+    fill(2, SIZE, 2 * SIZE + 1);
+    cr_assert_eq(count_common(0, 1), 0);
+
+    for (unsigned member = 0; member < SIZE; member++) {
+        char name[16];
+        const size_t size = (size_t)snprintf(name, sizeof name, "%u", member);
+        fill(2, member, member + 1);
+        cr_assert_eq(count_common(0, 1), 1);
+        cr_assert_eq(count_common(0, 2), 1);
+        cr_assert_eq(blitzdb_set_remove(db, &(unsigned){2}, sizeof(unsigned), name, size), BLITZDB_OK);
+    }
+
+    fill(2, 0, SIZE);
+    for (uint64_t limit = 1; limit < 10; limit++)
+        cr_assert_eq(count_common(0, limit), limit);
 }
 
 static uint64_t entry_bytes(void) {
