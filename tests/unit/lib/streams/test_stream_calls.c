@@ -70,6 +70,33 @@ static blitzdb_status groups(void) {
     return blitzdb_stream_list_groups(KEY, NULL, 0, note_group, NULL, NULL);
 }
 
+static blitzdb_stream_group group_named(const char *letter) {
+    return (blitzdb_stream_group){.name = letter, .name_size = 1, .last_id = {(uint64_t)*letter, 0}};
+}
+
+static int check_group(void *letter, const blitzdb_stream_group *group) {
+    cr_assert_eq(group->last_id.ms, (uint64_t) * (char *)letter);
+    return 0;
+}
+
+/* The first rows are found by a walk and the later ones by a search. Lists of field names precede groups. */
+Test(stream, finds_groups_near_and_far_from_the_first_row) {
+    for (char field = 'A'; field < 'A' + 40; field++) {
+        OK(blitzdb_stream_add(KEY, 1, &(blitzdb_element){.data = &field, .size = 1}, NULL, NULL));
+        for (char letter = 'z'; letter >= 'a'; letter--) {
+            const blitzdb_stream_group group = group_named(&letter);
+            OK(blitzdb_stream_create_group(KEY, &group, 0));
+            cr_assert_eq(blitzdb_stream_create_group(KEY, &group, 0), BLITZDB_CONDITION_FAILED);
+        }
+        for (char letter = 'a'; letter <= 'z'; letter++)
+            OK(blitzdb_stream_list_groups(KEY, &letter, 1, check_group, &letter, NULL));
+        for (char letter = 'z'; letter >= 'a'; letter--) {
+            OK(blitzdb_stream_remove_group(KEY, &letter, 1));
+            cr_assert_eq(blitzdb_stream_remove_group(KEY, &letter, 1), BLITZDB_NOT_FOUND);
+        }
+    }
+}
+
 /* Ids only increase: past the clock, past a removed entry, and up to the largest id. */
 Test(stream, ids) {
     const uint64_t now_ms = (uint64_t)mem_env_now_ms(disk);
