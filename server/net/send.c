@@ -15,6 +15,8 @@ enum {
     SEND_SIZE = 512 * 1024, /* Each client may be sent this many bytes in one iteration. */
     /* The clients of one batch share an allowance of this many further bytes. */
     SEND_EXTRA_SIZE = 2 * 1024 * 1024,
+    /* A larger send fills the socket faster than a client can read it, and costs the kernel more per byte. */
+    SEND_SIZE_MAX = 1024 * 1024 + 4096,
     SENT_PARTS_MAX = 16,               /* The most pieces of output in one system call. */
     LINGER_READS_MAX = 16,             /* The most reads that discard input before a close. */
     UNAUTHENTICATED_OUTPUT_MAX = 1024, /* The most bytes that an unauthenticated client may leave unread. */
@@ -30,7 +32,8 @@ static ssize_t send_parts(struct bzs_connection *connection, size_t sendable, si
     const struct bzs_reply *reply = &connection->reply;
     struct iovec parts[SENT_PARTS_MAX];
     size_t count = 1;
-    size_t left = SEND_SIZE + *extra_size;
+    const size_t limit = SEND_SIZE + *extra_size < SEND_SIZE_MAX ? SEND_SIZE + *extra_size : SEND_SIZE_MAX;
+    size_t left = limit;
     if (sendable == 0) /* Only the transport has bytes to send. */
         count = 0;
     else if (reply->values == NULL)
@@ -42,8 +45,8 @@ static ssize_t send_parts(struct bzs_connection *connection, size_t sendable, si
         left -= parts[i].iov_len;
     }
     ssize_t sent = connection->stream.transport->send(&connection->stream, parts, count);
-    if (sent > SEND_SIZE && left < *extra_size)
-        *extra_size = left;
+    if (sent > SEND_SIZE)
+        *extra_size -= limit - left - SEND_SIZE;
     return sent >= 0 ? sent : -errno;
 }
 
