@@ -149,6 +149,7 @@ def sets() -> Iterator[Workload]:
     yield row("smove", lambda s: [f"SMOVE set spare member:{s.number % s.size}", f"SMOVE spare set member:{s.number % s.size}"])
     yield row("smembers", lambda s: "SMEMBERS set", **HEAVY)
     yield row("sinter", lambda s: "SINTER set other", **HEAVY)
+    yield row("sintercard-limit", lambda s: "SINTERCARD 2 set other LIMIT 1")
     yield row("sunionstore", lambda s: "SUNIONSTORE result set other", **HEAVY)
     yield Workload("set", "integers", lambda s: [f"SADD ids {s.beyond}", f"SREM ids {s.number}"], 40, "members",
                    in_chunks("SADD ids", str))
@@ -179,6 +180,7 @@ def sorted_sets() -> Iterator[Workload]:
                   fill=chain(fill, in_chunks("ZADD other", lambda n: f"{n} player:{2 * n}")))
     yield row("zscore", lambda s: f"ZSCORE board player:{s.any}")
     yield row("zrange-byscore", lambda s: f"ZRANGE board {s.any} +inf BYSCORE LIMIT 0 20")
+    yield row("zintercard", lambda s: "ZINTERCARD 2 board other", **HEAVY)
     yield row("zunionstore", lambda s: "ZUNIONSTORE result 2 board other", **HEAVY)
     yield row("zinterstore", lambda s: "ZINTERSTORE result 2 board other", **HEAVY)
 
@@ -246,6 +248,8 @@ def streams() -> Iterator[Workload]:
               fill=chain(entries, once("XGROUP CREATE events workers $")), clients=1)
     row = partial(row, fill=chain(entries, once("XGROUP CREATE events workers 0", "XREADGROUP GROUP workers one STREAMS events >")))
     yield row("xpending-20", lambda s: "XPENDING events workers - + 20", pipeline=4)
+    yield row("xinfo-groups", lambda s: "XINFO GROUPS events")
+    yield row("xgroup-create-destroy", lambda s: ["XGROUP CREATE events auditors $", "XGROUP DESTROY events auditors"], clients=1)
     yield row("xclaim", lambda s: f"XCLAIM events workers worker:{s.number % 3} 0 1-{s.any + 1}")
     yield Workload("stream", "poll-idle",
                    lambda s: ("XREADGROUP", "GROUP", "workers", "one", "COUNT", 10, "STREAMS", *range(s.size), *">" * s.size),
