@@ -118,13 +118,15 @@ Test(db_combine, counts_plain_sets_exactly_up_to_a_small_limit) {
     fill(0, 0, SIZE);
     fill(2, SIZE, 2 * SIZE + 1);
     cr_assert_eq(count_common(0, 1), 0);
+    fill(2, 0, 1);
 
-    for (unsigned member = 0; member < SIZE; member++) {
+    for (unsigned member = 1; member < SIZE; member++) {
         char name[16];
         const size_t size = (size_t)snprintf(name, sizeof name, "%u", member);
         fill(2, member, member + 1);
         cr_assert_eq(count_common(0, 1), 1);
-        cr_assert_eq(count_common(0, 2), 1);
+        cr_assert_eq(count_common(0, 2), 2);
+        cr_assert_eq(count_common(0, 3), 2);
         cr_assert_eq(blitzdb_set_remove(db, &(unsigned){2}, sizeof(unsigned), name, size), BLITZDB_OK);
     }
 
