@@ -217,7 +217,7 @@ BZD_WITH_AES static INLINE uint8_t *find_same_size(struct look *look, unsigned k
     /* Without this barrier, the compiler uses the entry's size, which is still being loaded. */
     __asm__("" : "+r"(*value_size));
     uint8_t *old_value = look->block + BZD_ENTRY_SMALL_HEADER + key_size;
-    /* A store requests its cache line only after all earlier instructions have finished. */
+    /* The lines are prefetched, because a store requests its line only after all earlier instructions. */
     bzd_prefetch(old_value + *value_size / 2);
     bzd_prefetch(old_value + *value_size - 1);
     return old_value;
@@ -314,8 +314,8 @@ static __attribute__((noinline, cold)) blitzdb_status wake_and_succeed(struct bz
 }
 
 /**
- * The shortest path of a SET, for writes without extra work. For a name it makes only tail calls, so it saves
- * no registers on the stack. That is enough to let its cache misses overlap with those of the next call.
+ * The shortest path of a SET, for writes without extra work. For a key of 8 to 16 bytes it makes only tail
+ * calls and saves no registers, so that its cache misses can overlap with those of the next call.
  */
 BZD_WITH_AES static INLINE blitzdb_status set_plain(blitzdb *db, const void *key, size_t key_size,
                                                     const void *value, size_t value_size) {
@@ -375,7 +375,7 @@ set_in_any_keyspace(blitzdb *db, const void *key, size_t key_size, const void *v
 #define set_by_long_key bzd_set_any
 #endif
 
-/** Tests a pointer with a branch of its own. The compiler would combine several tests into longer code. */
+/** Tests a pointer. The empty statement stops the compiler from combining several tests into longer code. */
 static inline bool is_given(const void *pointer) {
     __asm__ volatile("");
     return LIKELY(pointer != NULL);

@@ -56,7 +56,8 @@ enum bzd_next_edit {
     BZD_THEN_ANYTHING,
     /**
      * A PUT follows that does not change the rank of this row, so this edit may be queued and applied
-     * together with that PUT ("piggybacked" in editing.h). The write reads no row in between.
+     * together with that PUT ("piggybacked" in editing.h). Until then, a read of the row returns its old
+     * value.
      */
     BZD_THEN_A_PUT,
     BZD_THEN_NOTHING,

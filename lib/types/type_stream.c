@@ -182,11 +182,12 @@ static bool is_before(const struct bzd_bound *bound, struct bzd_slice item) {
 }
 
 /**
- * Walks to where a name without an id is or belongs. Such rows come first, and most streams have few of them,
- * so a walk is faster than a search. Returns false if the name is not near the beginning.
+ * Finds the position of the head, a field list or a group by walking from the first row. Most streams have
+ * few such rows, so a walk is faster than a search. Returns false if the position is not near the beginning.
  */
 static bool walk_from_start(const struct bzd_tree *tree, const struct search *search,
                             struct bzd_place *place) {
+    /* Comparing two names in the same section takes about as long as skipping eight other rows. */
     enum { STEPS_MAX = 32, STEPS_FOR_COMPARISON = 8 };
     const uint8_t section = (uint8_t)(search->bound.key >> 56);
     bzd_place_at_rank(place, tree, 0);

@@ -275,7 +275,7 @@ static void end_piece(struct piece *piece) {
 enum outcome {
     FINISHED,   /**< Nothing else can be removed from the shard now. */
     UNFINISHED, /**< The piece has used up its time. */
-    FAILED,
+    FAILED,     /**< A removal has failed for lack of memory or in the log. */
 };
 
 /** Does one piece and adds its cost to the round. */

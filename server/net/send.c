@@ -15,7 +15,10 @@ enum {
     SEND_SIZE = 512 * 1024, /* Each client may be sent this many bytes in one iteration. */
     /* The clients of one batch share an allowance of this many further bytes. */
     SEND_EXTRA_SIZE = 2 * 1024 * 1024,
-    /* A larger send fills the socket faster than a client can read it, and costs the kernel more per byte. */
+    /*
+     * A larger send costs the kernel more per byte. The 4 KiB leave room for the framing around a value of
+     * 1 MiB.
+     */
     SEND_SIZE_MAX = 1024 * 1024 + 4096,
     SENT_PARTS_MAX = 16,               /* The most pieces of output in one system call. */
     LINGER_READS_MAX = 16,             /* The most reads that discard input before a close. */
@@ -24,9 +27,9 @@ enum {
 
 /**
  * Sends `sendable` bytes of the output buffer, including the large values that the buffer only refers to. It
- * sends at most SEND_SIZE bytes plus `*extra_size`, and deducts the extra bytes that it uses. Without a
- * limit, a fast reader of a huge reply would keep the loop from serving others. The extra bytes save
- * iterations while few replies are large.
+ * sends at most SEND_SIZE bytes plus `*extra_size`, up to SEND_SIZE_MAX, and deducts the extra bytes that it
+ * uses. Without a limit, a fast reader of a huge reply would keep the loop from serving others. The extra
+ * bytes save iterations while few replies are large.
  */
 static ssize_t send_parts(struct bzs_connection *connection, size_t sendable, size_t *extra_size) {
     const struct bzs_reply *reply = &connection->reply;
