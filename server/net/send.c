@@ -15,11 +15,6 @@ enum {
     SEND_SIZE = 512 * 1024, /* Each client may be sent this many bytes in one iteration. */
     /* The clients of one batch share an allowance of this many further bytes. */
     SEND_EXTRA_SIZE = 2 * 1024 * 1024,
-    /*
-     * A larger send costs the kernel more per byte. The 4 KiB leave room for the framing around a value of
-     * 1 MiB.
-     */
-    SEND_SIZE_MAX = 1024 * 1024 + 4096,
     SENT_PARTS_MAX = 16,               /* The most pieces of output in one system call. */
     LINGER_READS_MAX = 16,             /* The most reads that discard input before a close. */
     UNAUTHENTICATED_OUTPUT_MAX = 1024, /* The most bytes that an unauthenticated client may leave unread. */
@@ -27,16 +22,15 @@ enum {
 
 /**
  * Sends `sendable` bytes of the output buffer, including the large values that the buffer only refers to. It
- * sends at most SEND_SIZE bytes plus `*extra_size`, up to SEND_SIZE_MAX, and deducts the extra bytes that it
- * uses. Without a limit, a fast reader of a huge reply would keep the loop from serving others. The extra
- * bytes save iterations while few replies are large.
+ * sends at most SEND_SIZE bytes plus `*extra_size`, and deducts the extra bytes that it uses. Without a
+ * limit, a fast reader of a huge reply would keep the loop from serving others. The extra bytes save
+ * iterations while few replies are large.
  */
 static ssize_t send_parts(struct bzs_connection *connection, size_t sendable, size_t *extra_size) {
     const struct bzs_reply *reply = &connection->reply;
     struct iovec parts[SENT_PARTS_MAX];
     size_t count = 1;
-    const size_t limit = SEND_SIZE + *extra_size < SEND_SIZE_MAX ? SEND_SIZE + *extra_size : SEND_SIZE_MAX;
-    size_t left = limit;
+    size_t left = SEND_SIZE + *extra_size;
     if (sendable == 0) /* Only the transport has bytes to send. */
         count = 0;
     else if (reply->values == NULL)
@@ -48,8 +42,8 @@ static ssize_t send_parts(struct bzs_connection *connection, size_t sendable, si
         left -= parts[i].iov_len;
     }
     ssize_t sent = connection->stream.transport->send(&connection->stream, parts, count);
-    if (sent > SEND_SIZE)
-        *extra_size -= limit - left - SEND_SIZE;
+    if (sent > SEND_SIZE && left < *extra_size)
+        *extra_size = left;
     return sent >= 0 ? sent : -errno;
 }
 
