@@ -226,6 +226,35 @@ static void run(const char *path, uint32_t durability, uint64_t seed) {
            (long long)counted);
 }
 
+static void overwrite_hot_key(void *argument) {
+    const struct worker *worker = argument;
+    for (unsigned i = 0; i < 20 * operations; i++) {
+        const unsigned value[2] = {worker->number, i};
+        check(blitzdb_set(worker->db, "one hot key", 11, value, sizeof value), "overwrite");
+    }
+}
+
+/*
+ * Without a log, SET has a path of its own. Threads that share one key often have to sleep on its lock, so
+ * this hangs if that path does not wake them. There are no readers, because they would wake the sleepers too.
+ */
+static void run_in_memory(void) {
+    static struct worker workers[THREADS];
+    unsigned last[2];
+    size_t size;
+    blitzdb *db;
+    check(blitzdb_open(NULL, NULL, &db), "open");
+    for (unsigned i = 0; i < THREADS; i++) {
+        workers[i] = (struct worker){.db = db, .number = i};
+        check(bzd_thread_start(&workers[i].thread, overwrite_hot_key, &workers[i]), "start a thread");
+    }
+    for (unsigned i = 0; i < THREADS; i++)
+        bzd_thread_join(&workers[i].thread);
+    check(blitzdb_get(db, "one hot key", 11, last, sizeof last, &size), "read");
+    expect(last[1] == 20 * operations - 1, "the key has the last value of one thread");
+    check(blitzdb_close(db), "close");
+}
+
 int main(int argc, char **argv) {
     struct tmpdir dir;
     char path[TMPDIR_PATH_MAX];
@@ -239,5 +268,6 @@ int main(int argc, char **argv) {
     run(path, BLITZDB_DURABILITY_ALWAYS, seed + THREADS);
     run(path, BLITZDB_DURABILITY_NONE, seed + 2 * THREADS);
     tmpdir_remove(&dir);
+    run_in_memory();
     return 0;
 }
