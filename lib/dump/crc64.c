@@ -2,24 +2,23 @@
 #include "base/codec.h"
 #include "base/cpu.h"
 #include "dump/format.h"
+#include "os/lock.h"
 
-/* A CRC is linear, so the entry for four bits is the XOR of the entries for each of them. The macros expand
- * four such entries, the lowest bit first, to a table of 16. */
-#define CRC64_4(x, a, b) (x), (x) ^ (a), (x) ^ (b), (x) ^ (a) ^ (b)
-#define CRC64_16(a, b, c, d)                                                                                 \
-    CRC64_4(UINT64_C(0), a, b), CRC64_4(c, a, b), CRC64_4(d, a, b), CRC64_4((c) ^ (d), a, b)
+/**
+ * Row n holds the contribution of bits 4n to 4n + 3 of a 32-bit word to the remainder. The table is computed
+ * on first use, because that takes less space in the library.
+ */
+static uint64_t remainders[8][16];
 
-/** Row n holds the contribution of bits 4n to 4n + 3 of a 32-bit word to the remainder. */
-static const uint64_t remainders[8][16] = {
-    {CRC64_16(0x8ce168638c796306U, 0x329bf69440655567U, 0x6537ed2880caaaceU, 0xca6fda510195559cU)},
-    {CRC64_16(0xbf8692f15bbd3853U, 0x545403b1efede3cdU, 0xa8a80763dfdbc79aU, 0x7a092894e7201c5fU)},
-    {CRC64_16(0xf4125129ce4038beU, 0xc37d8400c417e217U, 0xada22e52d0b85745U, 0x701d7af6f9e73de1U)},
-    {CRC64_16(0xe03af5edf3ce7bc2U, 0xeb2ccd88bf0b64efU, 0xfd00bd4226815ab5U, 0xd1585cd715952601U)},
-    {CRC64_16(0x89e99ffd73bddf69U, 0x388a19a9bfec2db9U, 0x711433537fd85b72U, 0xe22866a6ffb0b6e4U)},
-    {CRC64_16(0xef09eb1ea7f6fea3U, 0xf54af06e177a6e2dU, 0xc1ccc68f76634f31U, 0xa8c0ab4db4510d09U)},
-    {CRC64_16(0x7ad870c830358979U, 0xf5b0e190606b12f2U, 0xc038e5739841b68fU, 0xab28ecb46814fe75U)},
-    {CRC64_16(0x7d08ff3b88be6f81U, 0xfa11fe77117cdf02U, 0xdf7adabd7a6e2d6fU, 0x95ac9329ac4bc9b5U)},
-};
+static void fill_remainders(void) {
+    for (unsigned i = 0; i < 8 * 16; i++) {
+        uint64_t crc = (uint64_t)(i % 16) << 4 * (i / 16);
+        for (unsigned bit = 0; bit < 32; bit++)
+            crc =
+                crc >> 1 ^ ((crc & 1) != 0 ? UINT64_C(0x95ac9329ac4bc9b5) : 0); /* the reflected polynomial */
+        remainders[i / 16][i % 16] = crc;
+    }
+}
 
 static uint64_t update_by_table(uint64_t crc, const uint8_t *bytes, size_t size) {
     for (; size >= 4; size -= 4, bytes += 4) {
@@ -66,7 +65,9 @@ __attribute__((target("pclmul"))) static uint64_t update_by_folding(uint64_t crc
 #endif
 
 uint64_t blitzdb_rdb_crc(uint64_t crc, const void *data, size_t size) {
+    static struct bzd_once once = BZD_ONCE_INIT;
     const uint8_t *bytes = data;
+    bzd_once_run(&once, fill_remainders);
 #ifdef __x86_64__
     if (size >= 32 && BZD_CPU_HAS(PCLMULQDQ, "pclmul"))
         return update_by_table(update_by_folding(crc, bytes, size - size % 32), bytes + size - size % 32,

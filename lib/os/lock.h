@@ -54,6 +54,17 @@ void bzd_wakeup_deinit(struct bzd_wakeup *wakeup);
 void bzd_wakeup_wait(struct bzd_wakeup *wakeup);
 void bzd_wakeup_post(struct bzd_wakeup *wakeup);
 
+/** Records whether a function has run in this process. */
+struct bzd_once {
+    pthread_once_t native;
+};
+
+#define BZD_ONCE_INIT                                                                                        \
+    { PTHREAD_ONCE_INIT }
+
+/** Calls `body` unless it has run before. Other threads wait until it has returned. */
+void bzd_once_run(struct bzd_once *once, void (*body)(void));
+
 /**
  * Keeps this thread from being cancelled (pthread_cancel) while it does work that others wait for; returns
  * what bzd_cancel_restore() needs to put it back.

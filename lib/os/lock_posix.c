@@ -217,6 +217,10 @@ uint32_t bzd_processor_count(void) {
     return count > 0 ? (uint32_t)count : 1;
 }
 
+void bzd_once_run(struct bzd_once *once, void (*body)(void)) {
+    expect_success(pthread_once(&once->native, body));
+}
+
 int bzd_cancel_disable(void) {
     int before = PTHREAD_CANCEL_ENABLE;
     expect_success(pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &before));
