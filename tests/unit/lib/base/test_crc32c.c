@@ -6,12 +6,15 @@
 
 #include "base/crc32c.h"
 
-/* The same file once more, without the processor's instruction. */
-uint32_t portable_crc32c(uint32_t crc, const void *data, size_t size);
-#define BZD_CRC32C_PORTABLE
-#define bzd_crc32c portable_crc32c
+/* The file is included, so that the tests also reach the methods that this processor would not choose. */
+uint32_t included_crc32c(uint32_t crc, const void *data, size_t size);
+#define bzd_crc32c included_crc32c
 #include "base/crc32c.c"
 #undef bzd_crc32c
+
+static uint32_t portable_crc32c(uint32_t crc, const void *data, size_t size) {
+    return ~update_portable(~crc, data, size);
+}
 
 typedef uint32_t crc_fn(uint32_t crc, const void *data, size_t size);
 
@@ -76,8 +79,27 @@ Test(crc32c, long_inputs) {
     for (size_t i = 0; i < sizeof bytes; i++)
         bytes[i] = (uint8_t)(i * i >> 7);
 
-    for (size_t size = STRANDS - 1; size < sizeof bytes; size += STRANDS / 2 + 1)
-        cr_assert_eq(bzd_crc32c(5, bytes + 1, size), bitwise(5, bytes + 1, size), "%zu", size);
+    for (size_t size = STRANDS - 1; size < sizeof bytes; size += STRANDS / 2 + 1) {
+        const uint32_t expected = bitwise(5, bytes + 1, size);
+        cr_assert_eq(bzd_crc32c(5, bytes + 1, size), expected, "%zu", size);
+#ifdef HARDWARE_TARGET
+        if (HARDWARE_PRESENT())
+            cr_assert_eq(~update_hardware(~UINT32_C(5), bytes + 1, size), expected, "%zu", size);
+#endif
+    }
+}
+
+/* Vector instructions take blocks of 256 bytes from 1 KiB on. Every length of the rest is tried. */
+Test(crc32c, every_size_around_the_first_blocks) {
+    uint8_t bytes[1800];
+    for (size_t i = 0; i < sizeof bytes; i++)
+        bytes[i] = (uint8_t)(i * i >> 5);
+
+    for (size_t size = 1000; size < sizeof bytes; size++) {
+        const uint8_t *from = bytes + sizeof bytes - size;
+        cr_assert_eq(bzd_crc32c((uint32_t)size, from, size), bitwise((uint32_t)size, from, size), "%zu",
+                     size);
+    }
 }
 
 static void check_pieces(crc_fn *crc) {
