@@ -413,7 +413,7 @@ blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status statu
     }
     if (editing->expired_fields > 0 && status == BLITZDB_OK && editing->subject.txn != NULL)
         editing->subject.txn_key->expired_fields += editing->expired_fields;
-    if (editing->edits.data != NULL && editing->edits.data != editing->edits_room)
-        bzd_buffer_deinit(&editing->edits);
+    if (!editing->subject.is_all)
+        bzd_editing_free_edits(editing);
     return status;
 }

@@ -125,9 +125,15 @@ blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank, ui
 
 /**
  * Stages the edits if `status` is OK. Otherwise it drops them and returns `status`. The caller frees `taken`
- * with bzd_editing_free_taken().
+ * with bzd_editing_free_taken(). If the subject has `is_all`, the transaction may borrow the edits, so the
+ * caller frees them with bzd_editing_free_edits() after the transaction has ended.
  */
 blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status status);
+
+static inline void bzd_editing_free_edits(struct bzd_editing *editing) {
+    if (editing->edits.data != NULL && editing->edits.data != editing->edits_room)
+        bzd_buffer_deinit(&editing->edits);
+}
 
 static inline void bzd_editing_free_taken(struct bzd_editing *editing) {
     bzd_buffer_free_beyond(&editing->taken, editing->taken_room);

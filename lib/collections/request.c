@@ -116,7 +116,9 @@ blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db
     status = bzd_txn_begin(&txn, db, &txn_key, 1, bzd_request_growth(request, key_size));
     if (status != BLITZDB_OK)
         return status;
+    txn.borrows_record = true;
     status = bzd_txn_end(&txn, run(request, &editing, (struct bzd_subject){&txn, &txn_key, true, NULL}));
+    bzd_editing_free_edits(&editing);
     if (request->grows)
         bzd_admit_after_write(db); /* Pages may have been copied or split. */
     return deliver(request, &editing, status);

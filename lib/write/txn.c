@@ -148,7 +148,7 @@ blitzdb_status bzd_txn_init(struct bzd_txn *txn, const blitzdb *db, struct bzd_t
     txn->published = false;
     txn->is_striped = false;
     txn->may_grow = true;
-    txn->accepts_compressed = false;
+    txn->accepts_compressed = txn->borrows_record = false;
     txn->last_patched = NULL;
     txn->has_undo = false;
     txn->now_ms = 0;
@@ -281,7 +281,7 @@ blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *rec
     if (record->collection == BLITZDB_TYPE_JSON && !bzd_txn_may_log_parts(txn))
         return BLITZDB_FORMAT_LIMIT;
     size_t size = bzd_record_size(record);
-    blitzdb_status status = bzd_txn_reserve_bytes(txn, size);
+    blitzdb_status status = txn->borrows_record ? BLITZDB_OK : bzd_txn_reserve_bytes(txn, size);
     return status == BLITZDB_OK && is_all ? promise_log(txn, record->keyspace, size, 1) : status;
 }
 
@@ -305,7 +305,11 @@ void bzd_txn_record(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const stru
         return;
     if (bzd_is_optimistic(txn->db) && (record->type == BZD_RECORD_ADOPT || bzd_record_is_copy(record->type)))
         txn->db->section->optimistic->needs_window = true;
-    records->size = (size_t)(bzd_record_encode(records->data + records->size, record) - records->data);
+    BZD_ASSERT(!txn->borrows_record || txn->record_count == 0);
+    if (txn->borrows_record)
+        txn->only_record = *record;
+    else
+        records->size = (size_t)(bzd_record_encode(records->data + records->size, record) - records->data);
     txn->record_count++;
     txn->last_patched = NULL;
     bzd_txn_need_format(txn, bzd_record_format_of(record));
@@ -429,7 +433,8 @@ static blitzdb_status save_rollback_state(const struct bzd_txn *txn) {
 
 /** Returns the total size of the records of all changes, and stores their number in `count_out`. */
 static size_t measure_records(const struct bzd_txn *txn, uint32_t *count_out) {
-    size_t size = txn->records.size;
+    size_t size =
+        txn->borrows_record && txn->record_count > 0 ? bzd_record_size(&txn->only_record) : txn->records.size;
     *count_out = txn->record_count;
     for (size_t i = 0; i < txn->count; i++) {
         if (!needs_record(&txn->txn_keys[i]))
@@ -464,8 +469,10 @@ blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record
 static void encode_records(const struct bzd_txn *txn, uint8_t *to) {
     if (txn->record_count > 0) {
         bzd_log_need_format(&txn->core->log, txn->format);
-        memcpy(to, txn->records.data, txn->records.size);
-        to += txn->records.size;
+        if (txn->borrows_record)
+            to = bzd_record_encode(to, &txn->only_record);
+        else
+            to = (uint8_t *)memcpy(to, txn->records.data, txn->records.size) + txn->records.size;
     }
     for (size_t i = 0; i < txn->count; i++) {
         if (!needs_record(&txn->txn_keys[i]))

@@ -42,6 +42,11 @@ struct bzd_txn {
      * is false unless the caller sets it.
      */
     bool accepts_compressed;
+    /**
+     * The transaction gets at most one record, whose bytes stay valid until it ends. That record is then kept
+     * in `only_record` instead of `records`, which saves a copy. It is false unless the caller sets it.
+     */
+    bool borrows_record;
     struct bzd_buffer records; /**< the encoded records of collections and patches */
     uint32_t record_count;
     uint32_t format; /**< the file format that these records need */
@@ -51,7 +56,10 @@ struct bzd_txn {
     size_t promised;              /**< the bytes that are reserved in the log */
     struct bzd_guard *held_guard; /**< the guard to release when the transaction ends, or NULL */
     uint8_t short_value[24];      /**< the value of a SET that will overwrite the entry in place */
-    uint8_t records_room[256];    /**< the memory of `records` while they are short */
+    union {
+        uint8_t records_room[256];     /**< the memory of `records` while they are short */
+        struct bzd_record only_record; /**< See `borrows_record`. */
+    };
     /** The locked shards; unused if there is a single key, which knows its shard. */
     struct bzd_shard_set shards;
 };
