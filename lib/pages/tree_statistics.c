@@ -13,16 +13,28 @@ uint64_t bzd_tree_shared_bytes(const struct bzd_heap *heap, bzd_ref root, bool m
     return bytes;
 }
 
-static int64_t earliest_in_page(const struct bzd_tree *tree, int64_t after_ms) {
-    struct bzd_place place;
-    int64_t earliest_ms = BZD_NEVER;
-    bzd_place_at_rank(&place, tree, 0);
-    do {
-        int64_t deadline_ms = tree->shape->deadline(bzd_place_item(&place));
-        if (deadline_ms != 0 && deadline_ms > after_ms && deadline_ms < earliest_ms)
-            earliest_ms = deadline_ms;
-    } while (bzd_place_step(&place, false));
-    return earliest_ms;
+/** The deadlines of a page at some time. */
+struct page_deadlines {
+    uint64_t expired; /**< the number of deadlines at or before that time */
+    int64_t next_ms;  /**< the earliest deadline after that time, or ::BZD_NEVER */
+};
+
+/** Reads the deadlines of a tree that is a single page. Every write to such a tree needs this. */
+static struct page_deadlines read_deadlines(const struct bzd_tree *tree, int64_t now_ms) {
+    const struct bzd_heap *heap = tree->home.heap;
+    const struct bzd_page *page = bzd_heap_at(heap, tree->root);
+    const uint8_t *sizes = bzd_page_sizes(page), *body = bzd_page_bodies(page);
+    struct page_deadlines found = {.next_ms = BZD_NEVER};
+    for (const uint8_t *end = sizes + page->head.count; sizes < end; body += bzd_body_size(*sizes++)) {
+        const int64_t deadline_ms = tree->shape->deadline(bzd_cell_bytes(heap, body, *sizes));
+        if (deadline_ms == 0)
+            continue;
+        if (deadline_ms <= now_ms)
+            found.expired++;
+        else if (deadline_ms < found.next_ms)
+            found.next_ms = deadline_ms;
+    }
+    return found;
 }
 
 int64_t bzd_tree_earliest_after_ms(const struct bzd_tree *tree, int64_t after_ms) {
@@ -31,7 +43,7 @@ int64_t bzd_tree_earliest_after_ms(const struct bzd_tree *tree, int64_t after_ms
         return earliest_ms;
     const struct bzd_node *node = bzd_node_at(tree->home.heap, tree->root);
     if (node == NULL)
-        return earliest_in_page(tree, after_ms);
+        return read_deadlines(tree, after_ms).next_ms;
     if (earliest_ms > after_ms)
         return earliest_ms;
     earliest_ms = BZD_NEVER;
@@ -55,14 +67,8 @@ uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms) {
     if (bzd_tree_due_ms(heap, tree->root) > now_ms)
         return 0;
     const struct bzd_node *node = bzd_node_at(heap, tree->root);
-    if (node == NULL) {
-        struct bzd_place place;
-        bzd_place_at_rank(&place, tree, 0);
-        do
-            count += bzd_is_past(tree->shape->deadline(bzd_place_item(&place)), now_ms);
-        while (bzd_place_step(&place, false));
-        return count;
-    }
+    if (node == NULL)
+        return read_deadlines(tree, now_ms).expired;
     for (unsigned i = 0; i < node->head.count; i++)
         if (bzd_node_children(node)[i].due_ms <= now_ms)
             count += bzd_tree_count_expired(
