@@ -51,11 +51,16 @@ static unsigned bucket_depth(const struct bzd_table *table, uint32_t index) {
  * behind the cursor already.
  */
 uint64_t bzd_table_scan(const struct bzd_table *table, uint64_t cursor, bzd_table_fn visit, void *user) {
+    enum { BUCKETS_AHEAD = 4 };
     if (table->bucket_count == 0)
         return 0;
+    /* Consecutive buckets of a scan are far apart in memory, so the processor cannot predict them. */
+    const struct bzd_table_range range = bzd_table_scan_range(table, cursor);
+    const uint32_t ahead = bzd_table_scan_point(range.begin + BUCKETS_AHEAD * (range.end - range.begin));
+    bzd_prefetch(bzd_bucket_at(table, bzd_table_bucket_of(table, ahead)));
     bzd_table_visit_bucket(table, bzd_table_bucket_of(table, (uint32_t)cursor), visit, user);
     /* The end of the last interval is 1.0, which has no bit left in 32: the scan is over. */
-    return bzd_table_scan_point(bzd_table_scan_range(table, cursor).end);
+    return bzd_table_scan_point(range.end);
 }
 
 struct bzd_table_range bzd_table_scan_range(const struct bzd_table *table, uint64_t cursor) {
