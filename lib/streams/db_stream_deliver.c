@@ -161,14 +161,14 @@ static void take_over(struct delivering *delivering, struct bzd_stream_pending p
     update->outcome.delivered++;
 }
 
-static void claim_one(struct delivering *delivering, blitzdb_stream_id id, struct bzd_found *entry) {
+/** Claims an id if it is idle enough. `row` is its entry, or NULL if that was removed. */
+static void claim_one(struct delivering *delivering, blitzdb_stream_id id, const blitzdb_element *row) {
     struct bzd_stream_update *update = delivering->update;
     struct bzd_stream_pending pending = {.id = id, .deliveries = 1};
     struct bzd_found found;
     put_held(delivering);
     found.is_there = false;
     const bool is_pending = bzd_rows_pending(update->now, update->group.number, id, &found, &pending);
-    const blitzdb_element *row = find_entry(delivering, id, entry);
     const bool is_free =
         is_pending ? bzd_pending_is_idle(&pending, delivering->options->min_idle_ms, delivering->now_ms)
                    : bzd_stream_update_has(update, BLITZDB_STREAM_FORCE);
@@ -190,8 +190,15 @@ static void search_and_claim(struct delivering *delivering, struct bzd_found *en
     bzd_rows_of_pending(&rows, &update->before, update->group.number, NULL, delivering->options->start,
                         BZD_ID_MAX);
     for (uint64_t looks = 0;
-         looks / LOOKS_FOR_ONE < limit && can_continue(delivering) && bzd_rows_next(&rows); looks++)
-        claim_one(delivering, bzd_rows_id(&rows), entry);
+         looks / LOOKS_FOR_ONE < limit && can_continue(delivering) && bzd_rows_next(&rows); looks++) {
+        const blitzdb_element pending_row = bzd_row_at(&rows.place);
+        const struct bzd_stream_pending pending = bzd_pending_of_row(&pending_row, bzd_rows_id(&rows));
+        const blitzdb_element *row = find_entry(delivering, pending.id, entry);
+        /* Most ids are not idle enough. Checking that here saves claim_one() the search for their rows. */
+        if (row == NULL ||
+            bzd_pending_is_idle(&pending, delivering->options->min_idle_ms, delivering->now_ms))
+            claim_one(delivering, pending.id, row);
+    }
     if (bzd_rows_next(&rows))
         update->outcome.id = bzd_rows_id(&rows);
 }
@@ -208,7 +215,7 @@ static void claim(struct delivering *delivering) {
         search_and_claim(delivering, &entry);
     else
         for (size_t i = 0; i < update->call.count; i++)
-            claim_one(delivering, update->call.ids[i], &entry);
+            claim_one(delivering, update->call.ids[i], find_entry(delivering, update->call.ids[i], &entry));
 }
 
 /* -- The calls --------------------------------------------------------------------------------------- */

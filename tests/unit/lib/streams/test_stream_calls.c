@@ -190,6 +190,16 @@ Test(stream, a_claim_can_leave_the_fields_out) {
           "/2-0 /1-0");
 }
 
+Test(stream, a_search_settles_a_removed_entry_that_is_not_idle) {
+    make_queue(3);
+    OK(blitzdb_stream_deliver(KEY, &ann, NULL, NULL, NULL, NULL));
+    OK(blitzdb_stream_remove(KEY, 1, &(blitzdb_stream_id){2, 0}, 0, NULL, NULL));
+
+    shows(blitzdb_stream_claim(KEY, &bob, 0, NULL, WITH(delivery, .min_idle_ms = 1), note_entry, NULL, &did),
+          "/2-0");
+    cr_assert(did.delivered == 0 && did.settled == 1);
+}
+
 /* A search claims idle entries, reports removed ones last, and returns where to continue. */
 Test(stream, claims) {
     const unsigned given = BLITZDB_STREAM_FORCE | BLITZDB_STREAM_GIVEN_TIME | BLITZDB_STREAM_GIVEN_DELIVERIES;
