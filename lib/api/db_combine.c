@@ -190,12 +190,16 @@ static bool has_hash_order(const struct bzd_value *set) {
 }
 
 /**
- * Returns true if an intersection should compare its first two sets page by page. That is cheaper than
- * looking up each member of the first set, unless the second set is much larger.
+ * Returns true if an intersection, or a difference of two sets, should compare its first two sets page by
+ * page. That is cheaper than looking up each member of the first set, unless the second set is much larger.
  */
 static bool goes_by_pages(const struct combining *job) {
     enum { READS_FOR_SEARCH = 8 };
-    return job->options.kind == BLITZDB_INTERSECTION && job->count > 1 && !has_scores(job->result) &&
+    const bool suits_kind = job->options.kind == BLITZDB_INTERSECTION
+                                ? job->count > 1
+                                : job->options.kind == BLITZDB_DIFFERENCE && job->count == 2 &&
+                                      job->sources[1].value->trees->root != 0;
+    return suits_kind && !has_scores(job->result) &&
            bzd_value_count(job->sources[1].value) < READS_FOR_SEARCH * bzd_value_count(job->sources->value) &&
            has_hash_order(job->sources[0].value) && has_hash_order(job->sources[1].value);
 }
@@ -366,8 +370,8 @@ static int sift_sources(struct combining *job) {
         if (reaches_limit_early(job))
             return ENOUGH;
         job->skipped = 2;
-        return bzd_tree_show_common(job->sources[0].value->trees, job->sources[1].value->trees, sift_item,
-                                    job);
+        return bzd_tree_compare(job->sources[0].value->trees, job->sources[1].value->trees,
+                                job->options.kind == BLITZDB_INTERSECTION, sift_item, job);
     }
     while (answer == 0 && belongs_in_table(job, job->last_in_table + 1)) {
         job->skipped = ++job->last_in_table;

@@ -52,12 +52,13 @@ void bzd_tree_rehash(struct bzd_tree *tree);
 bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms);
 
 /**
- * Passes to `see` each item that two hashed trees of the same shape have in common. It stops when `see`
- * returns a value other than 0, and returns that value. Neither tree may be empty, be an intset, or be
- * compact with more than one page. It reads both trees completely.
+ * Compares two hashed trees of the same shape. With `wants_common`, it passes to `see` each item of `tree`
+ * that `other` has too, and otherwise each item that `other` lacks. It stops when `see` returns a value other
+ * than 0, and returns that value. Neither tree may be empty, be an intset, or be compact with more than one
+ * page. It reads both trees completely.
  */
-int bzd_tree_show_common(const struct bzd_tree *tree, const struct bzd_tree *other,
-                         int (*see)(void *user, struct bzd_slice item), void *user);
+int bzd_tree_compare(const struct bzd_tree *tree, const struct bzd_tree *other, bool wants_common,
+                     int (*see)(void *user, struct bzd_slice item), void *user);
 
 /** bzd_tree_defrag() stops moving the blobs of a page once it has moved this many bytes. */
 enum { BZD_DEFRAG_BYTES = 128 * 1024 };

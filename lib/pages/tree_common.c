@@ -1,6 +1,6 @@
 /**
- * Finds the items that two hashed trees share. Both are ordered by the same hash, so they are compared page
- * by page.
+ * Finds the items that two hashed trees share, or do not share. Both are ordered by the same hash, so they
+ * are compared page by page.
  */
 #include "pages/tree.h"
 
@@ -50,8 +50,8 @@ static uint64_t last_hash(const struct bzd_place *place) {
     return bzd_place_next_hash(place) - 1;
 }
 
-int bzd_tree_show_common(const struct bzd_tree *tree, const struct bzd_tree *other,
-                         int (*see)(void *user, struct bzd_slice item), void *user) {
+int bzd_tree_compare(const struct bzd_tree *tree, const struct bzd_tree *other, bool wants_common,
+                     int (*see)(void *user, struct bzd_slice item), void *user) {
     struct bzd_place here, there;
     struct tag_lookup tag_lookup;
     int answer = 0;
@@ -63,7 +63,7 @@ int bzd_tree_show_common(const struct bzd_tree *tree, const struct bzd_tree *oth
             mark(&tag_lookup, here.heap, there.page);
         while (last_hash(&there) < last_hash(&here) && bzd_place_turn_page(&there, false));
         for (unsigned i = 0; i < tag_lookup.count && answer == 0; i++)
-            if (tag_lookup.is_common[i])
+            if (tag_lookup.is_common[i] == wants_common)
                 answer = see(user, bytes_of(here.heap, &tag_lookup.cells[i]));
     } while (answer == 0 && bzd_place_turn_page(&here, false));
     return answer;

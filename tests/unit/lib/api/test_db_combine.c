@@ -2,6 +2,7 @@
 #include "types/type_sorted_set.h" /* before the fixture, whose `db` its parameters would shadow */
 
 #include <math.h>
+#include <stdlib.h>
 
 #include "db_fixture.h"
 
@@ -69,6 +70,41 @@ Test(db_combine, searches_the_largest_source_first) {
 
     cr_assert_eq(length_of_difference(), 0);
     cr_assert_eq(searches, MEMBER_COUNT);
+}
+
+/** Adds every `step`-th number below `end` to a set. Some names are integers, and some are too long for a
+ * page. */
+static void fill_multiples(const char *key, unsigned step, unsigned end) {
+    char member[400];
+    for (unsigned i = 0; i < end; i += step) {
+        const size_t size = (size_t)snprintf(member, sizeof member, "%*u", i % 50 == 1 ? 300 : (int)i % 8, i);
+        cr_assert_eq(blitzdb_set_add(db, key, strlen(key), member, size), BLITZDB_OK);
+    }
+}
+
+static int count_number(void *counts, const blitzdb_element *member) {
+    char text[400] = {0};
+    memcpy(text, member->data, member->size);
+    ((unsigned *)counts)[strtoul(text, NULL, 10)]++;
+    return 0;
+}
+
+/* Two sets are compared page by page. The second is absent, a single page, smaller or larger than the first.
+ */
+Test(db_combine, subtracts_one_set_from_another) {
+    static const unsigned ends[] = {0, 30, MEMBER_COUNT, 9 * MEMBER_COUNT};
+    const blitzdb_key keys[] = {{"all", 3, 0}, {"some", 4, 0}};
+    const blitzdb_combine_options options = {.struct_size = sizeof options, .kind = BLITZDB_DIFFERENCE};
+    fill_multiples("all", 1, MEMBER_COUNT);
+    for (size_t round = 0; round < sizeof ends / sizeof *ends; round++) {
+        unsigned counts[MEMBER_COUNT] = {0};
+        fill_multiples("some", 3, ends[round]);
+
+        cr_assert_eq(blitzdb_combine(db, 2, keys, &options, count_number, counts, NULL), BLITZDB_OK);
+
+        for (unsigned i = 0; i < MEMBER_COUNT; i++)
+            cr_assert_eq(counts[i], i % 3 != 0 || i >= ends[round], "%u in round %zu", i, round);
+    }
 }
 
 /** Counts the members that the sources `first` and `first + 2` have in common. */
