@@ -2,16 +2,18 @@
  * @file
  * @brief XINFO and XPENDING, which report the progress of groups and consumers.
  *
- * One reply needs many reads of the stream. They all use the same read view, so that the reply is consistent.
+ * If a reply needs several reads of the stream, they all use the same read view, so that the reply is
+ * consistent.
  */
 #include "commands/streams/stream.h"
 
-/** A report on a read view of a stream. */
+/** A report on a stream. */
 struct report {
     struct bzs_call *call;
     struct bzs_reply *reply;
-    blitzdb_value *value;
+    blitzdb_value *value; /**< the read view, or NULL if the report reads the key itself */
     blitzdb *db;
+    struct bzs_slice key; /**< the key for reads through `db`, which is empty for a read view */
     blitzdb_stream_info info;
     blitzdb_stream_reader reader; /**< the current group, and perhaps a consumer */
     blitzdb_stream_span span;     /**< the range of the entries and of the pending entries */
@@ -27,29 +29,36 @@ struct list {
     uint64_t count;
 };
 
-/**
- * Opens a read view of the stream. Returns false if the stream cannot be read. The caller must call end() in
- * either case.
- */
-static bool begin(struct report *report, struct bzs_call *call, struct bzs_slice key) {
-    uint32_t type = BLITZDB_TYPE_NONE;
+/** Begins a report that needs a single read. The caller must call end(). */
+static void begin(struct report *report, struct bzs_call *call, struct bzs_slice key) {
     *report = (struct report){.call = call,
                               .reply = call->reply,
+                              .db = call->db,
+                              .key = key,
                               .span = BLITZDB_STREAM_SPAN_INIT,
+                              .now_ms = bzs_data_now_ms(call),
                               .start = bzs_reply_stream_end(call->reply)};
+}
+
+/** Works like begin() for several reads. Returns false if the stream cannot be read. */
+static bool begin_in_view(struct report *report, struct bzs_call *call, struct bzs_slice key) {
+    uint32_t type = BLITZDB_TYPE_NONE;
+    begin(report, call, (struct bzs_slice){NULL, 0});
     report->status = blitzdb_value_freeze(call->db, key.data, key.size, BLITZDB_TYPE_STREAM, &report->value);
     report->db = blitzdb_value_handle(report->value);
-    report->now_ms = bzs_data_now_ms(call);
     if (report->status == BLITZDB_OK)
         report->status = blitzdb_type_of(report->db, NULL, 0, &type);
     if (report->status == BLITZDB_OK && type == BLITZDB_TYPE_NONE)
         report->status = BLITZDB_NOT_FOUND;
-    bzs_data_looked_up(call, key, report->status != BLITZDB_NOT_FOUND);
     return report->status == BLITZDB_OK;
 }
 
-/** Frees the read view. After a failure it discards the partial reply. */
-static blitzdb_status end(const struct report *report) {
+/** Counts the read of a key, and frees the read view. After a failure it discards the partial reply. */
+static blitzdb_status end(const struct report *report, struct bzs_slice key) {
+    /* NOT_FOUND may also mean that the stream lacks the group. */
+    bzs_data_looked_up(report->call, key,
+                       report->status != BLITZDB_NOT_FOUND ||
+                           bzs_data_type(report->call, key) != BLITZDB_TYPE_NONE);
     blitzdb_value_destroy(report->value);
     if (report->status != BLITZDB_OK)
         bzs_reply_truncate(report->reply, report->start);
@@ -89,21 +98,23 @@ static void list_entries(struct report *report, unsigned shape) {
 static void list_groups(struct report *report, blitzdb_stream_group_fn show) {
     struct list list;
     begin_list(&list, report, 0);
-    end_list(&list, blitzdb_stream_list_groups(report->db, NULL, 0, NULL, 0, show, &list, &list.count));
+    end_list(&list, blitzdb_stream_list_groups(report->db, report->key.data, report->key.size, NULL, 0, show,
+                                               &list, &list.count));
 }
 
 static void list_consumers(struct report *report, blitzdb_stream_consumer_fn show) {
     blitzdb_stream_reader group = report->reader;
     struct list list;
     begin_list(&list, report, 0);
-    end_list(&list, blitzdb_stream_list_consumers(report->db, NULL, 0, &group, show, &list, &list.count));
+    end_list(&list, blitzdb_stream_list_consumers(report->db, report->key.data, report->key.size, &group,
+                                                  show, &list, &list.count));
 }
 
 static void list_pending(struct report *report, unsigned shape, blitzdb_stream_pending_fn show) {
     struct list list;
     begin_list(&list, report, shape);
-    end_list(&list, blitzdb_stream_list_pending(report->db, NULL, 0, &report->reader, &report->span, show,
-                                                &list, &list.count));
+    end_list(&list, blitzdb_stream_list_pending(report->db, report->key.data, report->key.size,
+                                                &report->reader, &report->span, show, &list, &list.count));
 }
 
 static void put_number(const struct report *report, const char *name, int64_t number) {
@@ -151,7 +162,7 @@ static int put_pending(struct bzs_reply *reply, const blitzdb_stream_pending *pe
 /* ---- XINFO ---- */
 
 static void end_info(const struct report *report) {
-    if (end(report) == BLITZDB_NOT_FOUND)
+    if (end(report, report->call->argv[2]) == BLITZDB_NOT_FOUND)
         bzs_refuse(report->call, "ERR no such key");
     else
         bzs_data_succeeded(report->call, report->status);
@@ -167,12 +178,10 @@ static int show_consumer(void *list, const blitzdb_stream_consumer *consumer) {
 
 static void run_consumers(struct bzs_call *call) {
     struct report report;
-    if (begin(&report, call, call->argv[2])) {
-        report.reader =
-            (blitzdb_stream_reader){.group = call->argv[3].data, .group_size = call->argv[3].size};
-        list_consumers(&report, show_consumer);
-    }
-    bzs_stream_found_which(call, end(&report), "ERR no such key");
+    begin(&report, call, call->argv[2]);
+    report.reader = (blitzdb_stream_reader){.group = call->argv[3].data, .group_size = call->argv[3].size};
+    list_consumers(&report, show_consumer);
+    bzs_stream_found_which(call, end(&report, call->argv[2]), "ERR no such key");
 }
 
 static void put_progress(const struct report *report, const blitzdb_stream_group *group) {
@@ -191,8 +200,8 @@ static int show_group(void *list, const blitzdb_stream_group *group) {
 
 static void run_groups(struct bzs_call *call) {
     struct report report;
-    if (begin(&report, call, call->argv[2]))
-        list_groups(&report, show_group);
+    begin(&report, call, call->argv[2]);
+    list_groups(&report, show_group);
     end_info(&report);
 }
 
@@ -273,7 +282,7 @@ static void show_full_stream(struct report *report) {
 
 static void run_stream(struct bzs_call *call) {
     struct report report;
-    if (begin(&report, call, call->argv[2])) {
+    if (begin_in_view(&report, call, call->argv[2])) {
         note(&report, blitzdb_stream_describe(report.db, NULL, 0, &report.info));
         (call->argc == 3 ? show_stream : show_full_stream)(&report);
     }
@@ -383,15 +392,16 @@ static void run_xpending(struct bzs_call *call) {
     struct report report;
     if (call->argc > 3 && !read_filter(call, &span, &reader))
         return;
-    if (begin(&report, call, call->argv[1])) {
+    if (call->argc > 3) {
+        begin(&report, call, call->argv[1]);
         report.reader = reader;
         report.span = span;
-        if (call->argc == 3)
-            show_summary(&report);
-        else
-            list_pending(&report, 0, span.limit > 0 ? show_idle : NULL);
+        list_pending(&report, 0, span.limit > 0 ? show_idle : NULL);
+    } else if (begin_in_view(&report, call, call->argv[1])) {
+        report.reader = reader;
+        show_summary(&report);
     }
-    bzs_stream_found(call, end(&report), call->argv[1], call->argv[2]);
+    bzs_stream_found(call, end(&report, call->argv[1]), call->argv[1], call->argv[2]);
 }
 
 static bool is_long_pending(const struct bzs_call *call) {

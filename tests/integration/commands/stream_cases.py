@@ -124,6 +124,18 @@ def long_reads(stage):
     expect(5 < stage.run("MEMORY USAGE k") / len(times) < 50, "memory is counted")
 
 
+def reports_count_their_key(stage):
+    """A report is a hit if its stream exists, even if the group does not."""
+    stage.run(CREATE)
+    for line in ("XINFO GROUPS %s", "XINFO STREAM %s", "XINFO CONSUMERS %s g", "XINFO CONSUMERS %s none",
+                 "XPENDING %s none", "XPENDING %s none - + 1"):
+        stage.run("CONFIG RESETSTAT")
+        stage.run(line % "k")
+        stage.run(line % "absent")
+        stats = stage.own.info("stats")
+        same((line, stats["keyspace_hits"], stats["keyspace_misses"]), (line, "1", "1"))
+
+
 def restore_keeps_the_counters(stage):
     """XSETID can lower the count of added entries below what a group has read."""
     stage.run(*adding(1, 2, 3), "XGROUP CREATE k g $ ENTRIESREAD 3", "XTRIM k MAXLEN 1", "XSETID k 3 ENTRIESADDED 1")
@@ -172,6 +184,7 @@ CASES = [
     last_entry_and_several_keys,
     consumers_take_turns,
     summary_of_pending,
+    reports_count_their_key,
     consumer_ends_with_its_group,
     wait_in_vain,
     nothing_lost_nothing_twice,
