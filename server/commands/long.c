@@ -23,6 +23,14 @@ bool bzs_long_length(const struct bzs_call *call) {
     return length_of(call, call->argv[1]) >= BZS_LONG_ELEMENTS;
 }
 
+bool bzs_long_memory(const struct bzs_call *call) {
+    enum { LONG_BYTES = 256 << 10 };
+    const struct bzs_slice key = call->argv[1];
+    blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
+    return blitzdb_inspect(call->db, key.data, key.size, &info) == BLITZDB_OK &&
+           info.memory_bytes >= LONG_BYTES;
+}
+
 uint64_t bzs_long_weight(const struct bzs_call *call, struct bzs_slice key, uint64_t count) {
     if (count < BZS_WEIGHED_ELEMENTS || count >= BZS_LONG_ELEMENTS)
         return count;
@@ -65,7 +73,8 @@ static bool has_many_lookups(const struct bzs_call *call, bool uses_smallest) {
     for (size_t key = sources->first; key <= (uses_smallest ? sources->last : sources->first); key++)
         if (weight_of(call, call->argv[key]) * source_count < BZS_LONG_ELEMENTS)
             return false;
-    return bzs_long_keys(call);
+    return uses_smallest ||
+           bzs_long_keys(call); /* Together, all sources weigh at least that many of the smallest. */
 }
 
 bool bzs_long_intersection(const struct bzs_call *call) {

@@ -45,6 +45,12 @@ bool bzs_long_keys(const struct bzs_call *call);
  */
 bool bzs_long_length(const struct bzs_call *call);
 
+/**
+ * Returns true if the key in argument 1 takes at least 256 KiB. A smaller list is never long to read or
+ * search, because handing a call to another thread takes as long as passing thousands of its elements.
+ */
+bool bzs_long_memory(const struct bzs_call *call);
+
 /** Works like bzs_long_keys() for an intersection, which looks up only the members of its smallest key. */
 bool bzs_long_intersection(const struct bzs_call *call);
 

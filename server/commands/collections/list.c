@@ -221,7 +221,8 @@ static bool searches_far(const struct bzs_call *call, struct bzs_slice wanted, i
     struct bzs_slice key = call->argv[1];
     bool is_found = false;
 
-    if (!(wanted.size <= BZS_WEIGHT_BYTES ? bzs_long_length(call) : bzs_long_keys(call)))
+    if (!(wanted.size <= BZS_WEIGHT_BYTES ? bzs_long_length(call) : bzs_long_keys(call)) ||
+        !bzs_long_memory(call))
         return false;
     return blitzdb_list_find(call->db, key.data, key.size, wanted.data, wanted.size, rank,
                              long_search_length(wanted), note_match, &is_found) != BLITZDB_OK ||
@@ -232,10 +233,30 @@ static bool linsert_is_long(const struct bzs_call *call) {
     return searches_far(call, call->argv[3], 1);
 }
 
+/** Returns true if the list has at least ::BZS_LONG_ELEMENTS elements that equal `wanted`. */
+static bool has_many_matches(const struct bzs_call *call, struct bzs_slice wanted) {
+    struct bzs_slice key = call->argv[1];
+    bool is_found = false;
+
+    return bzs_long_length(call) &&
+           blitzdb_list_find(call->db, key.data, key.size, wanted.data, wanted.size, BZS_LONG_ELEMENTS, 0,
+                             note_match, &is_found) == BLITZDB_OK &&
+           is_found;
+}
+
+/** A removal costs much more than a comparison, so many matches make LREM long even in a small list. */
 static bool lrem_is_long(const struct bzs_call *call) {
     int64_t count;
 
-    return bzs_parse_integer(call->argv[2], &count) && searches_far(call, call->argv[3], count);
+    if (!bzs_parse_integer(call->argv[2], &count))
+        return false;
+    const bool may_remove_many = count == 0 || count >= BZS_LONG_ELEMENTS || count <= -BZS_LONG_ELEMENTS;
+    return searches_far(call, call->argv[3], count) ||
+           (may_remove_many && has_many_matches(call, call->argv[3]));
+}
+
+static bool lrange_is_long(const struct bzs_call *call) {
+    return bzs_long_ranks(call) && bzs_long_memory(call);
 }
 
 static bool lpos_is_long(const struct bzs_call *call) {
@@ -312,7 +333,7 @@ const struct bzs_command bzs_commands_list[] = {
      .arguments = "key:key"},
     {.name = "lrange",
      .handler = run_lrange,
-     .is_long = bzs_long_ranks,
+     .is_long = lrange_is_long,
      .arity = 4,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

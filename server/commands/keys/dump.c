@@ -57,19 +57,11 @@ static void run_dump(struct bzs_call *call) {
 /**
  * Returns true if the value is long or takes much memory. Its length alone does not count the size of the
  * elements, the nested values of a JSON document, or the pending entries of a stream. For a list only the
- * memory counts, because handing the call to another thread takes as long as copying thousands of elements.
+ * memory counts.
  */
 static bool is_long_dump(const struct bzs_call *call) {
-    enum { LONG_BYTES = 256 << 10 };
-    const struct bzs_slice key = call->argv[1];
-    blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
-    uint32_t type;
-
-    if (blitzdb_inspect(call->db, key.data, key.size, &info) != BLITZDB_OK)
-        return false;
-    return info.memory_bytes >= LONG_BYTES ||
-           (bzs_long_length(call) && blitzdb_type_of(call->db, key.data, key.size, &type) == BLITZDB_OK &&
-            type != BLITZDB_TYPE_LIST);
+    return bzs_long_memory(call) ||
+           (bzs_long_length(call) && bzs_data_type(call, call->argv[1]) != BLITZDB_TYPE_LIST);
 }
 
 /** What stands behind the payload of RESTORE. */

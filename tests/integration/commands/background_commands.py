@@ -472,6 +472,23 @@ def near_list_matches(stage):
     same([client.read() for client in waiting], [[0, 1, last], [1, last], [last, 1], [1, last]])
 
 
+def many_elements_in_a_small_list(stage):
+    """A list that takes little memory is read and searched at once. Removing many elements still needs a pool thread."""
+    numbers = [b"%d" % i for i in range(len(LONG))]
+    stage.own.ask("RPUSH", "numbers", *numbers)
+    stage.own.ask("RPUSH", "repeats", *["x"] * len(LONG) * 2, "y")
+    with stage.pool_held():
+        waiting = [send(stage.client(), "LREM repeats %d x" % count) for count in (-4096, 0)]
+        same(stage.run("LRANGE numbers 0 -1"), numbers)
+        same(stage.run("LPOS numbers 4999"), 4999)
+        same(stage.run("LINSERT numbers BEFORE 4999 new"), len(LONG) + 1)
+        same(stage.run("LREM numbers 0 new"), 1)
+        same(stage.run("LREM repeats 0 y"), 1)
+        same(stage.run("LREM repeats 10 x"), 10)
+        expect(all(is_silent(client) for client in waiting), "long removals wait for the pool")
+    same(sum(client.read() for client in waiting), 2 * len(LONG) - 10)
+
+
 def pipeline_above_the_input_limit(stage):
     """The server reads only a little ahead of an offloaded command, so a fast sender is not dropped."""
     for _ in range(10):
@@ -568,7 +585,7 @@ IN_ONE_THREAD = [
     few_large_elements,
     restarted_reads,
     small_limits_on_large_keys,
-    near_list_matches, pipeline_above_the_input_limit,
+    near_list_matches, many_elements_in_a_small_list, pipeline_above_the_input_limit,
     limited_intersections,
     limited_geo_searches,
     queued_at_shutdown,
