@@ -2,21 +2,20 @@
  * @file
  * @brief Writes a session's line of CLIENT LIST. Any thread may do so under the worker's `sessions_mutex`.
  */
-#include <stdio.h>
+#include <limits.h>
 #include <string.h>
 
 #include "acl/user.h"
+#include "base/decimal.h"
 #include "catalog/declaration.h"
 #include "pubsub/peer.h"
 #include "session/address.h"
 #include "session/session.h"
 #include "session/shared/worker.h"
 
-static const char *text_or_empty(const char *text) {
-    return text != NULL ? text : "";
-}
-
 enum { FLAGS_SIZE = 16 };
+/* A user's name, and the name and version of a client library, are cut off. Other texts are shown whole. */
+enum { USER_NAME_MAX = 256, LIBRARY_TEXT_MAX = 64, TEXT_MAX = INT_MAX };
 
 /** The letters of Redis, in its order. */
 static void describe_flags(const struct bzs_session *session, char text_out[FLAGS_SIZE]) {
@@ -55,37 +54,67 @@ static int64_t describe_peer(const struct bzs_session *session, unsigned subscri
     return bzs_peer_redirection_id(peer);
 }
 
+/* A line has about 30 fields, so the following functions avoid printf(), which would take most of the time.
+ */
+
+/** Appends a label and at most `size_max` bytes of a text, which may be NULL. */
+static void put_text(struct bzs_reply *line, const char *label, const char *text, size_t size_max) {
+    bzs_reply_raw(line, label, strlen(label));
+    if (text != NULL)
+        bzs_reply_raw(line, text, strnlen(text, size_max));
+}
+
+static void put_number(struct bzs_reply *line, const char *label, int64_t number) {
+    char digits[BZS_DECIMAL_SIZE];
+    bzs_reply_raw(line, label, strlen(label));
+    bzs_reply_raw(line, digits, bzs_format_integer(number, digits));
+}
+
+/** Appends the fields from `qbuf` to `events`. */
+static void describe_buffers(const struct bzs_session *session, struct bzs_reply *line) {
+    const int64_t input = (int64_t)atomic_load_explicit(&session->input_bytes, memory_order_relaxed);
+    const int64_t input_room = (int64_t)atomic_load_explicit(&session->input_room, memory_order_relaxed);
+    const int64_t output = (int64_t)atomic_load_explicit(&session->output_bytes, memory_order_relaxed);
+    const int64_t output_room = (int64_t)atomic_load_explicit(&session->output_room, memory_order_relaxed);
+    const int64_t multi_bytes = (int64_t)atomic_load_explicit(&session->multi_bytes, memory_order_relaxed);
+    put_number(line, " qbuf=", input);
+    put_number(line, " qbuf-free=", input_room > input ? input_room - input : 0);
+    put_number(line, " argv-mem=0 multi-mem=", multi_bytes);
+    put_number(line, " rbs=", output_room);
+    put_number(line, " rbp=", output_room);
+    put_number(line, " obl=0 oll=0 omem=", output);
+    put_number(line, " tot-mem=",
+               (int64_t)session->worker->owner->session_bytes + input_room + output_room + multi_bytes);
+    put_text(line, " events=", output > 0 ? "rw" : "r", TEXT_MAX);
+}
+
 void bzs_session_describe(const struct bzs_session *session, int64_t tick_ms, struct bzs_reply *line_out) {
-    char line[1024];
     const struct bzs_command *command = atomic_load_explicit(&session->command, memory_order_relaxed);
-    size_t input = atomic_load_explicit(&session->input_bytes, memory_order_relaxed);
-    size_t input_room = atomic_load_explicit(&session->input_room, memory_order_relaxed);
-    size_t output = atomic_load_explicit(&session->output_bytes, memory_order_relaxed);
-    size_t output_room = atomic_load_explicit(&session->output_room, memory_order_relaxed);
-    int multi_commands = atomic_load_explicit(&session->multi_commands, memory_order_relaxed);
-    size_t multi_bytes = atomic_load_explicit(&session->multi_bytes, memory_order_relaxed);
-    unsigned sub[BZS_SUBSCRIPTION_KINDS];
+    const int64_t idle_ms = tick_ms - atomic_load_explicit(&session->last_ms, memory_order_relaxed);
+    unsigned subscribed[BZS_SUBSCRIPTION_KINDS];
     char flags[FLAGS_SIZE];
-    int64_t redirect = describe_peer(session, sub);
+    const int64_t redirect = describe_peer(session, subscribed);
     describe_flags(session, flags);
-    int64_t idle_ms = tick_ms - atomic_load_explicit(&session->last_ms, memory_order_relaxed);
-    snprintf(line, sizeof(line), "id=%llu addr=%s laddr=%s fd=%d name=", (unsigned long long)session->id,
-             session->address, bzs_session_local_address(session), session->fd);
-    bzs_reply_raw(line_out, line, strlen(line));
-    bzs_reply_raw(line_out, text_or_empty(session->name), strlen(text_or_empty(session->name)));
-    snprintf(line, sizeof(line),
-             " age=%lld idle=%lld flags=%s db=%u sub=%u psub=%u ssub=%u "
-             "multi=%d watch=%u qbuf=%zu qbuf-free=%zu argv-mem=0 multi-mem=%zu rbs=%zu rbp=%zu obl=0 oll=0 "
-             "omem=%zu tot-mem=%zu events=%s cmd=%s user=%.256s redir=%lld resp=%d lib-name=%.64s "
-             "lib-ver=%.64s\n",
-             (long long)((tick_ms - session->created_ms) / 1000),
-             (long long)(idle_ms > 0 ? idle_ms / 1000 : 0), flags, session->keyspace,
-             sub[BZS_SUBSCRIPTION_CHANNEL], sub[BZS_SUBSCRIPTION_PATTERN], sub[BZS_SUBSCRIPTION_SHARD],
-             multi_commands, atomic_load_explicit(&session->watch_count, memory_order_relaxed), input,
-             input_room - input, multi_bytes, output_room, output_room, output,
-             session->worker->owner->session_bytes + input_room + output_room + multi_bytes,
-             output > 0 ? "rw" : "r", command != NULL ? command->name : "NULL", session->user->name.data,
-             (long long)redirect, session->protocol, text_or_empty(session->library_name),
-             text_or_empty(session->library_version));
-    bzs_reply_raw(line_out, line, strlen(line));
+    put_number(line_out, "id=", (int64_t)session->id);
+    put_text(line_out, " addr=", session->address, TEXT_MAX);
+    put_text(line_out, " laddr=", bzs_session_local_address(session), TEXT_MAX);
+    put_number(line_out, " fd=", session->fd);
+    put_text(line_out, " name=", session->name, TEXT_MAX);
+    put_number(line_out, " age=", (tick_ms - session->created_ms) / 1000);
+    put_number(line_out, " idle=", idle_ms > 0 ? idle_ms / 1000 : 0);
+    put_text(line_out, " flags=", flags, TEXT_MAX);
+    put_number(line_out, " db=", session->keyspace);
+    put_number(line_out, " sub=", subscribed[BZS_SUBSCRIPTION_CHANNEL]);
+    put_number(line_out, " psub=", subscribed[BZS_SUBSCRIPTION_PATTERN]);
+    put_number(line_out, " ssub=", subscribed[BZS_SUBSCRIPTION_SHARD]);
+    put_number(line_out, " multi=", atomic_load_explicit(&session->multi_commands, memory_order_relaxed));
+    put_number(line_out, " watch=", atomic_load_explicit(&session->watch_count, memory_order_relaxed));
+    describe_buffers(session, line_out);
+    put_text(line_out, " cmd=", command != NULL ? command->name : "NULL", TEXT_MAX);
+    put_text(line_out, " user=", session->user->name.data, USER_NAME_MAX);
+    put_number(line_out, " redir=", redirect);
+    put_number(line_out, " resp=", session->protocol);
+    put_text(line_out, " lib-name=", session->library_name, LIBRARY_TEXT_MAX);
+    put_text(line_out, " lib-ver=", session->library_version, LIBRARY_TEXT_MAX);
+    bzs_reply_raw(line_out, "\n", 1);
 }
