@@ -59,6 +59,16 @@ bool bzs_long_keys(const struct bzs_call *call) {
     return elements >= BZS_LONG_ELEMENTS;
 }
 
+bool bzs_long_listing(const struct bzs_call *call) {
+    return bzs_long_keys(call) && bzs_long_memory(call);
+}
+
+bool bzs_long_range(const struct bzs_call *call, struct bzs_slice key, uint64_t count) {
+    /* The key of a read is always argument 1. */
+    return bzs_long_weight(call, key, count) >= BZS_LONG_ELEMENTS &&
+           ((call->command->flags & BZS_WRITE) != 0 || bzs_long_memory(call));
+}
+
 /**
  * Returns true if looking up the members of one source key in all source keys is enough work to offload. That
  * key is the smallest source if `uses_smallest` is true, and otherwise the first.
@@ -162,7 +172,7 @@ bool bzs_long_ranks(const struct bzs_call *call) {
         return false;
     int64_t length = length_of(call, call->argv[1]);
     int64_t count = index_of(last, length) - index_of(first, length);
-    return count > 0 && bzs_long_weight(call, call->argv[1], (uint64_t)count) >= BZS_LONG_ELEMENTS;
+    return count > 0 && bzs_long_range(call, call->argv[1], (uint64_t)count);
 }
 
 bool bzs_long_limit_on_keys(const struct bzs_call *call, uint64_t limit) {

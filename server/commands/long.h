@@ -46,10 +46,17 @@ bool bzs_long_keys(const struct bzs_call *call);
 bool bzs_long_length(const struct bzs_call *call);
 
 /**
- * Returns true if the key in argument 1 takes at least 256 KiB. A smaller list is never long to read or
- * search, because handing a call to another thread takes as long as passing thousands of its elements.
+ * Returns true if the key in argument 1 takes at least 256 KiB. Copying or comparing the elements of a
+ * smaller key is never long, because handing a call to another thread takes as long as copying thousands of
+ * elements.
  */
 bool bzs_long_memory(const struct bzs_call *call);
+
+/** Works like bzs_long_keys() for a call that only returns the elements of the key in argument 1. */
+bool bzs_long_listing(const struct bzs_call *call);
+
+/** Returns true if it is long to return `count` elements of a key, or to remove or store them in a write. */
+bool bzs_long_range(const struct bzs_call *call, struct bzs_slice key, uint64_t count);
 
 /** Works like bzs_long_keys() for an intersection, which looks up only the members of its smallest key. */
 bool bzs_long_intersection(const struct bzs_call *call);
@@ -63,7 +70,7 @@ bool bzs_long_intersection_count(const struct bzs_call *call);
 /** Works like bzs_long_keys() for a difference, which looks up only the members of its first key. */
 bool bzs_long_difference(const struct bzs_call *call);
 
-/** Returns true if the elements between the ranks in arguments 2 and 3 weigh ::BZS_LONG_ELEMENTS. */
+/** Works like bzs_long_range() for the elements between the ranks in arguments 2 and 3. */
 bool bzs_long_ranks(const struct bzs_call *call);
 
 /** Works like bzs_long_limit() for a limit that may apply to any key of the call. */

@@ -164,6 +164,11 @@ static void run_hincrbyfloat(struct bzs_call *call) {
     }
 }
 
+/** HKEYS is not weighed, because the weight of a hash includes its values. */
+static bool hkeys_is_long(const struct bzs_call *call) {
+    return bzs_long_length(call) && bzs_long_memory(call);
+}
+
 const struct bzs_command bzs_commands_hash[] = {
     {.name = "hset",
      .handler = run_hset,
@@ -259,7 +264,7 @@ const struct bzs_command bzs_commands_hash[] = {
      .arguments = "key:key"},
     {.name = "hgetall",
      .handler = run_hgetall,
-     .is_long = bzs_long_keys,
+     .is_long = bzs_long_listing,
      .arity = 2,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
@@ -271,7 +276,7 @@ const struct bzs_command bzs_commands_hash[] = {
      .tips = "nondeterministic_output_order"},
     {.name = "hkeys",
      .handler = run_hkeys,
-     .is_long = bzs_long_length,
+     .is_long = hkeys_is_long,
      .arity = 2,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
@@ -283,7 +288,7 @@ const struct bzs_command bzs_commands_hash[] = {
      .tips = "nondeterministic_output_order"},
     {.name = "hvals",
      .handler = run_hvals,
-     .is_long = bzs_long_keys,
+     .is_long = bzs_long_listing,
      .arity = 2,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

@@ -255,10 +255,6 @@ static bool lrem_is_long(const struct bzs_call *call) {
            (may_remove_many && has_many_matches(call, call->argv[3]));
 }
 
-static bool lrange_is_long(const struct bzs_call *call) {
-    return bzs_long_ranks(call) && bzs_long_memory(call);
-}
-
 static bool lpos_is_long(const struct bzs_call *call) {
     int64_t rank = 1, count = 1, passed_max = 0;
 
@@ -333,7 +329,7 @@ const struct bzs_command bzs_commands_list[] = {
      .arguments = "key:key"},
     {.name = "lrange",
      .handler = run_lrange,
-     .is_long = lrange_is_long,
+     .is_long = bzs_long_ranks,
      .arity = 4,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

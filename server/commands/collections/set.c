@@ -200,7 +200,7 @@ const struct bzs_command bzs_commands_set[] = {
      .arguments = "key:key *member"},
     {.name = "smembers",
      .handler = run_smembers,
-     .is_long = bzs_long_keys,
+     .is_long = bzs_long_listing,
      .arity = 2,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

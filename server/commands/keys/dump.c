@@ -54,16 +54,6 @@ static void run_dump(struct bzs_call *call) {
     }
 }
 
-/**
- * Returns true if the value is long or takes much memory. Its length alone does not count the size of the
- * elements, the nested values of a JSON document, or the pending entries of a stream. For a list only the
- * memory counts.
- */
-static bool is_long_dump(const struct bzs_call *call) {
-    return bzs_long_memory(call) ||
-           (bzs_long_length(call) && bzs_data_type(call, call->argv[1]) != BLITZDB_TYPE_LIST);
-}
-
 /** What stands behind the payload of RESTORE. */
 struct options {
     bool replaces;
@@ -173,7 +163,7 @@ static void run_restore(struct bzs_call *call) {
 const struct bzs_command bzs_commands_dump[] = {
     {.name = "dump",
      .handler = run_dump,
-     .is_long = is_long_dump,
+     .is_long = bzs_long_memory,
      .arity = 2,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

@@ -153,8 +153,7 @@ static bool is_long(const struct bzs_call *call, unsigned form) {
     if (range->kind == BY_RANK && (range->first < 0) == (range->last < 0) &&
         range->last - range->first < BZS_WEIGHED_LIMIT)
         return false;
-    return measure(call, &request, &count) == BLITZDB_OK &&
-           bzs_long_weight(call, request.key, count) >= BZS_LONG_ELEMENTS;
+    return measure(call, &request, &count) == BLITZDB_OK && bzs_long_range(call, request.key, count);
 }
 
 static bool long_by_options(const struct bzs_call *call) {

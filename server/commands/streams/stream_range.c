@@ -59,7 +59,7 @@ static bool is_long(const struct bzs_call *call) {
     bzs_reply_deinit(&nowhere);
     return is_open &&
            blitzdb_stream_range(call->db, key.data, key.size, &span, NULL, NULL, &count) == BLITZDB_OK &&
-           bzs_long_weight(call, key, count) >= BZS_LONG_ELEMENTS;
+           bzs_long_range(call, key, count);
 }
 
 const struct bzs_command bzs_commands_stream_range[] = {

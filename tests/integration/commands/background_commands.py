@@ -327,8 +327,8 @@ def huge_stream_key(stage):
 def others_continue(stage):
     stage.fill()
     stage.run("SETRANGE text 300000 x")
-    stage.own.ask("SADD", "set", *range(5000))
-    stage.own.ask("HSET", "hash", *range(10000))
+    stage.own.ask("SADD", "set", *LONG)
+    stage.own.ask("HSET", "hash", *LONG, *LONG[::-1])
     for line in ("LPOS long x", "HGETALL hash", "SUNIONSTORE a set", "SORT set STORE b", "DUMP set", "DUMP text"):
         slow, other = stage.client(), stage.client()
         with stage.one_iteration():
@@ -489,6 +489,23 @@ def many_elements_in_a_small_list(stage):
     same(sum(client.read() for client in waiting), 2 * len(LONG) - 10)
 
 
+def many_elements_in_other_small_keys(stage):
+    """The same holds for the other types. The same reads of a larger key need a pool thread."""
+    reads = "HGETALL %sh", "HKEYS %sh", "HVALS %sh", "SMEMBERS %ss", "ZRANGE %sz 0 -1", "ZREVRANGE %sz 0 -1", "XRANGE %sx - +"
+    for size, names in ("small", range(len(LONG))), ("large", LONG):
+        stage.own.ask("HSET", size + "h", *(word for name in names for word in (name, 1)))
+        stage.own.ask("SADD", size + "s", *names)
+        stage.own.ask("ZADD", size + "z", *(word for pair in enumerate(names) for word in pair))
+        stage.own.ask("EVAL", "for _, name in ipairs(ARGV) do redis.call('XADD', KEYS[1], '*', 'f', name) end",
+                      1, size + "x", *names)
+    with stage.pool_held():
+        waiting = [send(stage.client(), line % "large") for line in reads]
+        removal = send(stage.client(), "ZREMRANGEBYRANK smallz 0 -2")
+        lengths = [len(stage.run(line % "small")) for line in reads]
+        expect(all(is_silent(client) for client in waiting + [removal]), "large reads and removals wait for the pool")
+    same(([len(client.read()) for client in waiting], removal.read()), (lengths, len(LONG) - 1))
+
+
 def pipeline_above_the_input_limit(stage):
     """The server reads only a little ahead of an offloaded command, so a fast sender is not dropped."""
     for _ in range(10):
@@ -585,7 +602,8 @@ IN_ONE_THREAD = [
     few_large_elements,
     restarted_reads,
     small_limits_on_large_keys,
-    near_list_matches, many_elements_in_a_small_list, pipeline_above_the_input_limit,
+    near_list_matches, many_elements_in_a_small_list, many_elements_in_other_small_keys,
+    pipeline_above_the_input_limit,
     limited_intersections,
     limited_geo_searches,
     queued_at_shutdown,
