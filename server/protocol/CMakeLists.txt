@@ -3,5 +3,6 @@ target_sources(
     blitzdb_server_core
     PRIVATE resp.c
             resp_batch.c
+            resp_cursor.c
             reply.c
             reply_values.c)

@@ -8,6 +8,7 @@
 
 #include "base/decimal.h"
 #include "base/words.h"
+#include "protocol/resp_cursor.h"
 
 enum { FIRST_CAPACITY = 8 }; /* arguments there is room for at first */
 
@@ -155,6 +156,14 @@ static enum bzs_resp_result next_argument(struct bzs_resp *resp, const char *dat
     return BZS_RESP_COMMAND;
 }
 
+/** Takes the complete arguments in the usual form that come next, which is faster than next_argument(). */
+static void skip_usual_arguments(struct bzs_resp *resp, const char *data, size_t size, size_t bulk_size_max) {
+    struct bzs_resp_cursor cursor = {data + resp->parsed, data + size};
+    struct bzs_slice argument;
+    for (; resp->missing > 0 && bzs_resp_read_argument(&cursor, bulk_size_max, &argument); resp->missing--)
+        resp->parsed = (size_t)(cursor.at - data);
+}
+
 /** Returns where the first argument's length line begins in a command whose array header has been parsed. */
 static const char *skip_array_header(const struct bzs_resp *resp, const char *data) {
     return (const char *)memchr(data, '\r', resp->parsed) + 2;
@@ -174,8 +183,12 @@ static enum bzs_resp_result finish(struct bzs_resp *resp, const char *data, size
         return BZS_RESP_NO_MEMORY;
     const char *at = skip_array_header(resp, data);
     for (size_t i = 0; i < resp->count; i++) {
-        resp->argv[i] = argument_at(resp, data, at);
-        at = resp->argv[i].data + resp->argv[i].size + 2;
+        struct bzs_resp_cursor cursor = {at, data + resp->parsed};
+        struct bzs_slice argument;
+        if (!bzs_resp_read_argument(&cursor, SIZE_MAX, &argument))
+            argument = argument_at(resp, data, at);
+        resp->argv[i] = argument;
+        at = argument.data + argument.size + 2;
     }
     resp->argc = resp->count;
     *consumed_out = resp->parsed;
@@ -215,7 +228,10 @@ enum bzs_resp_result bzs_resp_next(struct bzs_resp *resp, char *data, size_t siz
             return next_inline(resp, data, size, consumed_out);
         result = begin_array(resp, data, size, limits);
     }
-    while (result == BZS_RESP_COMMAND && resp->missing > 0)
+    while (result == BZS_RESP_COMMAND && resp->missing > 0) {
         result = next_argument(resp, data, size, limits);
+        if (result == BZS_RESP_COMMAND && limits->authenticated)
+            skip_usual_arguments(resp, data, size, limits->bulk_size_max);
+    }
     return result == BZS_RESP_COMMAND ? finish(resp, data, consumed_out) : result;
 }

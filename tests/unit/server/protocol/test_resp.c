@@ -104,6 +104,26 @@ Test(resp, bytes_behind_a_bulk) {
     EXPECT("*1\r\n$4\r\nPINGxy*1\r\n$4\r\nPING\r\n", "[PING][PING]");
 }
 
+/* The arguments after the first take a faster path, which must accept and refuse the same input. */
+Test(resp, later_arguments) {
+    static const struct bzs_resp_limits small = {12, true};
+    static const char stream[] = "*5\r\n$1\r\na\r\n$1\r?b\r\n$0\r\n\r\n$12\r\nhello, world??$1\r\nc\r\n"
+                                 "*3\r\n$1\r\na\r\n$1\r\nb\r\n$13\r\nhello, world!\r\n";
+    for (size_t cut = 1; cut < sizeof(stream); cut++) {
+        const struct outcome outcome = feed(stream, sizeof(stream) - 1, cut, sizeof(stream), &small);
+        cr_assert_str_eq(outcome.text, "[a|b||hello, world|c]Protocol error: invalid bulk length",
+                         "cut at %zu", cut);
+    }
+    EXPECT("*2\r\n$1\r\na\r\n$01\r\nb\r\n", "Protocol error: invalid bulk length");
+    EXPECT("*2\r\n$1\r\na\r\n:1\r\nb\r\n", "Protocol error: expected '$', got ':'");
+}
+
+/* The limit before a login also holds for a later argument that has arrived completely. */
+Test(resp, later_argument_before_login) {
+    static char stream[BZS_RESP_UNAUTHENTICATED_BULK_MAX + 100] = "*2\r\n$1\r\na\r\n$16385\r\n";
+    expect(stream, sizeof(stream), &logged_out, "Protocol error: unauthenticated bulk length");
+}
+
 /* A pipeline gives the same commands wherever it is cut in two, and when it comes byte by byte. */
 Test(resp, split_anywhere) {
     static const char stream[] =
