@@ -77,7 +77,8 @@ static blitzdb_status replace_field(struct bzd_editing *editing, const struct bz
     struct bzd_tree *tree = editing->value.trees;
     struct bzd_place *place = found->places;
     uint8_t front[BZD_FRONT_SIZE];
-    const struct bzd_item item = bzd_type_hash_item(&edit->element, front);
+    struct bzd_item item;
+    bzd_type_hash_item(&edit->element, front, &item);
     const uint8_t old_size = bzd_page_sizes(place->page)[place->index], new_size = bzd_item_size_byte(&item);
     const bool shrinks = bzd_body_size(new_size) < bzd_body_size(old_size);
     blitzdb_status status;

@@ -25,6 +25,16 @@ struct bzd_item {
     const uint8_t *stub;
 };
 
+/**
+ * Initializes an item of two parts. Items are written in place and never returned by value, because copying a
+ * structure that was just written stalls the processor.
+ */
+static inline void bzd_item_init(struct bzd_item *item, struct bzd_slice first, struct bzd_slice second) {
+    *item = (struct bzd_item){0};
+    item->parts[0] = first;
+    item->parts[1] = second;
+}
+
 /** Returns the size of an item, or ::BZD_BLOB_MARK if it needs a blob. */
 static inline uint8_t bzd_item_size_byte(const struct bzd_item *item) {
     const size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;

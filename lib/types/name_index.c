@@ -77,20 +77,20 @@ static inline struct member decode_item(struct bzd_slice item) {
     return member;
 }
 
-static inline struct bzd_item encode_item(struct member member, uint32_t hash, enum bzd_name_kind kind,
-                                          uint8_t front[FRONT_MAX]) {
+static inline void encode_item(struct member member, uint32_t hash, enum bzd_name_kind kind,
+                               uint8_t front[FRONT_MAX], struct bzd_item *item_out) {
     const size_t size = HASH_SIZE + put_score(bzd_put_u32(front, hash), member.bits);
-    struct bzd_item item = {.parts = {{front, size}}, .hash = hash};
+    bzd_item_init(item_out, bzd_slice_of(front, size), bzd_slice_of(NULL, 0));
+    item_out->hash = hash;
     front[NAME_AT - 1] = (uint8_t)kind;
     if (kind == BZD_NAME_COPY) {
-        item.parts[0].size = NAME_AT;
-        item.parts[1] = member.name;
+        item_out->parts[0].size = NAME_AT;
+        item_out->parts[1] = member.name;
     } else if (kind == BZD_NAME_ADDRESS) {
-        item.parts[0].size = FRONT_MAX;
+        item_out->parts[0].size = FRONT_MAX;
         (void)bzd_put_u32(front + NAME_AT, (uint32_t)member.name.size);
         memcpy(front + ADDRESS_AT, (const void *)&member.name.data, sizeof member.name.data);
     }
-    return item;
 }
 
 struct bzd_index_item_format bzd_name_index_format(const struct bzd_found *found) {
@@ -190,7 +190,8 @@ void bzd_name_index_follow(const struct bzd_tree *trees, struct bzd_slice item, 
 blitzdb_status bzd_name_index_put(struct bzd_tree *trees, struct member member,
                                   struct bzd_index_item_format format, struct bzd_found *found) {
     uint8_t front[FRONT_MAX];
-    struct bzd_item item = encode_item(member, found->hash, format.kind, front);
+    struct bzd_item item;
+    encode_item(member, found->hash, format.kind, front, &item);
     if (item.parts[0].size < format.size_min)
         item.parts[0].size = format.size_min;
     if (found->is_there)
@@ -317,7 +318,7 @@ static void index_item_at(const void *user, size_t index, uint8_t scratch[BZD_IT
     struct member member = member_of_element(&load->elements[at]);
     if (load->marks[at] == BZD_NAME_ADDRESS)
         member.name.data = load->addresses[at];
-    *out = encode_item(member, load->hashes[at], (enum bzd_name_kind)load->marks[at], scratch);
+    encode_item(member, load->hashes[at], (enum bzd_name_kind)load->marks[at], scratch, out);
 }
 
 blitzdb_status bzd_name_index_load(const struct bzd_load *load) {

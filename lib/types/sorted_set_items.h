@@ -58,9 +58,9 @@ static inline struct member member_of_element(const blitzdb_element *element) {
     return (struct member){bits_of(element->score), bzd_element_name(element)};
 }
 
-static inline struct bzd_item item_of(struct member member, uint8_t front[1 + 8]) {
+static inline void make_item(struct member member, uint8_t front[1 + 8], struct bzd_item *item_out) {
     front[0] = (uint8_t)put_score(front + 1, member.bits);
-    return (struct bzd_item){.parts = {{front, 1u + front[0]}, member.name}};
+    bzd_item_init(item_out, bzd_slice_of(front, 1u + front[0]), member.name);
 }
 
 /**

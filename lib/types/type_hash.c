@@ -88,16 +88,18 @@ static inline struct bzd_slice front_of(const blitzdb_element *element, bool has
     return bzd_slice_of(front, (size_t)(end - front));
 }
 
-struct bzd_item bzd_type_hash_item(const blitzdb_element *field, uint8_t front[BZD_FRONT_SIZE]) {
-    return (struct bzd_item){.parts = {front_of(field, field->expire_at_ms != 0, front),
-                                       bzd_element_name(field),
-                                       {field->value, field->value_size}},
-                             .deadline_ms = field->expire_at_ms};
+void bzd_type_hash_item(const blitzdb_element *field, uint8_t front[BZD_FRONT_SIZE],
+                        struct bzd_item *item_out) {
+    const struct bzd_slice head = front_of(field, field->expire_at_ms != 0, front);
+    bzd_item_init(item_out, head, bzd_element_name(field));
+    item_out->parts[2] = bzd_slice_of(field->value, field->value_size);
+    item_out->deadline_ms = field->expire_at_ms;
 }
 
 static blitzdb_status put(struct bzd_tree *tree, const blitzdb_element *element, struct bzd_found *found) {
     uint8_t front[BZD_FRONT_SIZE];
-    struct bzd_item item = bzd_type_hash_item(element, front);
+    struct bzd_item item;
+    bzd_type_hash_item(element, front, &item);
     item.hash = found->hash;
     blitzdb_status status = found->is_there ? bzd_tree_replace(tree, found->places, &item)
                                             : bzd_tree_insert(tree, found->places, &item);
@@ -129,7 +131,7 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
 static void item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH], struct bzd_item *out) {
     const struct bzd_load *load = user;
     const blitzdb_element *field = load->order[index];
-    *out = bzd_type_hash_item(field, scratch);
+    bzd_type_hash_item(field, scratch, out);
     out->hash = load->hashes[bzd_load_index(load, field)];
 }
 

@@ -15,8 +15,9 @@ enum {
     BZD_HASH_LARGE_VALUE = 256,
 };
 
-/** Returns the item for a field, without its hash. The item refers to `front` and to the field's bytes. */
-struct bzd_item bzd_type_hash_item(const blitzdb_element *field, uint8_t front[BZD_FRONT_SIZE]);
+/** Makes the item for a field, without its hash. The item refers to `front` and to the field's bytes. */
+void bzd_type_hash_item(const blitzdb_element *field, uint8_t front[BZD_FRONT_SIZE],
+                        struct bzd_item *item_out);
 
 /** Returns the root of a hash from the anchor (value.h) in its entry. */
 static inline bzd_ref bzd_type_hash_root(const uint8_t *entry) {

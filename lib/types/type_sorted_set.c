@@ -187,7 +187,8 @@ static struct bzd_index_item_format kept_format(const struct bzd_found *found, b
 static blitzdb_status put(struct bzd_tree *trees, struct member member, struct bzd_found *found,
                           struct bzd_bookmark *old_item_out) {
     uint8_t front[1 + 8];
-    struct bzd_item item = item_of(member, front);
+    struct bzd_item item;
+    make_item(member, front, &item);
     const bool has_index = trees[NAME_INDEX].root != 0;
     struct bzd_place place, *old = &found->places[MEMBERS];
     struct bzd_index_item_format format = {0};
@@ -361,7 +362,7 @@ static void sort_members(struct bzd_load *load) {
 static void member_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH],
                       struct bzd_item *out) {
     const struct bzd_load *load = user;
-    *out = item_of(member_of_element(load->order[index]), scratch);
+    make_item(member_of_element(load->order[index]), scratch, out);
     out->needs_blob = load->marks[bzd_load_index(load, load->order[index])] == BZD_NAME_ADDRESS;
 }
 
