@@ -6,6 +6,7 @@ target_sources(
             checksum.c
             codec.c
             crc32c.c
+            crc_fold.c
             siphash.c
             hash.c
             number.c

@@ -2,9 +2,10 @@
 
 #include "base/codec.h"
 #include "base/cpu.h"
+#include "base/crc_fold.h"
 
 #if defined(__x86_64__)
-#include <immintrin.h>
+#include <nmmintrin.h>
 #define HARDWARE_TARGET __attribute__((target("sse4.2")))
 #define HARDWARE_PRESENT() BZD_CPU_HAS(SSE4_2, "sse4.2")
 #define STEP_8(crc, bytes) ((uint32_t)_mm_crc32_u64((crc), (bytes)))
@@ -50,30 +51,15 @@ HARDWARE_TARGET static uint32_t update_hardware(uint32_t crc, const uint8_t *at,
         crc = STEP_1(crc, *at);
     return crc;
 }
-#endif
 
-#if defined(__x86_64__)
-enum { BLOCK_BYTES = 256, FOLDING_BYTES_MIN = 4 * BLOCK_BYTES };
-
-/**
- * Folds all whole blocks of the input into one block that has the same remainder, by carry-less
- * multiplication (V. Gopal and others, "Fast CRC computation for generic polynomials using PCLMULQDQ", 2009).
- * With vectors of 512 bits, that is about twice as fast as the CRC instruction.
- */
-__attribute__((target("avx512f,vpclmulqdq"))) static uint32_t
-update_by_folding(uint32_t crc, const uint8_t *at, size_t size) {
-    /* These are x^(8 * BLOCK_BYTES - 33) and x^(8 * BLOCK_BYTES + 31), in reversed bits. */
-    const __m512i powers = _mm512_broadcast_i32x4(_mm_set_epi64x(0xb9e02b86, 0xdcb17aa4));
-    __m512i block[BLOCK_BYTES / sizeof(__m512i)];
-    memcpy(block, at, sizeof block);
-    block[0] ^= _mm512_maskz_set1_epi32(1, (int)crc);
-    const uint8_t *end = at + size - size % BLOCK_BYTES;
-    for (at += BLOCK_BYTES; at < end;)
-        for (size_t i = 0; i < sizeof block / sizeof *block; i++, at += sizeof *block)
-            block[i] = _mm512_clmulepi64_epi128(block[i], powers, 0x00) ^
-                       _mm512_clmulepi64_epi128(block[i], powers, 0x11) ^ _mm512_loadu_si512(at);
-    _mm256_zeroupper(); /* gcc 12 omits this before a tail call, which would slow later SSE code down. */
-    return update_hardware(update_hardware(0, (const uint8_t *)block, sizeof block), end, size % BLOCK_BYTES);
+/** Works like update_hardware(), but is about twice as fast if the input can be folded. */
+static uint32_t update_after_folding(uint32_t crc, const uint8_t *at, size_t size) {
+    static const uint64_t powers[] = {0xdcb17aa4, 0xb9e02b86};
+    uint8_t block[BZD_CRC_BLOCK_BYTES];
+    const size_t folded = bzd_crc_fold(powers, crc, at, size, block);
+    if (folded == 0)
+        return update_hardware(crc, at, size);
+    return update_hardware(update_hardware(0, block, sizeof block), at + folded, size - folded);
 }
 #endif
 
@@ -123,13 +109,9 @@ static uint32_t update_portable(uint32_t crc, const uint8_t *at, size_t size) {
 }
 
 uint32_t bzd_crc32c(uint32_t crc, const void *data, size_t size) {
-#if defined(__x86_64__)
-    if (size >= FOLDING_BYTES_MIN && BZD_CPU_HAS(AVX512F, "avx512f") && BZD_CPU_HAS(VPCLMULQDQ, "vpclmulqdq"))
-        return ~update_by_folding(~crc, data, size);
-#endif
 #ifdef HARDWARE_TARGET
     if (HARDWARE_PRESENT())
-        return ~update_hardware(~crc, data, size);
+        return ~update_after_folding(~crc, data, size);
 #endif
     return ~update_portable(~crc, data, size);
 }

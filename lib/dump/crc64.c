@@ -1,6 +1,7 @@
 /** Computes the CRC-64 of RDB, whose polynomial is 0xad93d23594c935a9. */
 #include "base/codec.h"
 #include "base/cpu.h"
+#include "base/crc_fold.h"
 #include "dump/format.h"
 #include "os/lock.h"
 
@@ -64,14 +65,23 @@ __attribute__((target("pclmul"))) static uint64_t update_by_folding(uint64_t crc
 }
 #endif
 
-uint64_t blitzdb_rdb_crc(uint64_t crc, const void *data, size_t size) {
-    static struct bzd_once once = BZD_ONCE_INIT;
-    const uint8_t *bytes = data;
-    bzd_once_run(&once, fill_remainders);
+static uint64_t update(uint64_t crc, const uint8_t *bytes, size_t size) {
 #ifdef __x86_64__
     if (size >= 32 && BZD_CPU_HAS(PCLMULQDQ, "pclmul"))
         return update_by_table(update_by_folding(crc, bytes, size - size % 32), bytes + size - size % 32,
                                size % 32);
 #endif
     return update_by_table(crc, bytes, size);
+}
+
+uint64_t blitzdb_rdb_crc(uint64_t crc, const void *data, size_t size) {
+    static const uint64_t powers[] = {0x9a8908341a6d6d52U, 0x9471a5389095fe44U};
+    static struct bzd_once once = BZD_ONCE_INIT;
+    const uint8_t *bytes = data;
+    uint8_t block[BZD_CRC_BLOCK_BYTES];
+    bzd_once_run(&once, fill_remainders);
+    const size_t folded = bzd_crc_fold(powers, crc, bytes, size, block);
+    if (folded == 0)
+        return update(crc, bytes, size);
+    return update(update(0, block, sizeof block), bytes + folded, size - folded);
 }

@@ -116,7 +116,7 @@ Test(rdb, crc_tables) {
 
 /* Longer inputs, which the processor may fold, give the same CRC as their bytes one by one. */
 Test(rdb, crc_of_every_size) {
-    uint8_t bytes[200];
+    uint8_t bytes[1600];
     uint64_t crc = 7;
     for (size_t size = 1; size <= sizeof bytes; size++) {
         bytes[size - 1] = (uint8_t)(crc >> 20);
