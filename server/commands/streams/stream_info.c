@@ -17,9 +17,9 @@ struct report {
     blitzdb_stream_info info;
     blitzdb_stream_reader reader; /**< the current group, and perhaps a consumer */
     blitzdb_stream_span span;     /**< the range of the entries and of the pending entries */
-    int64_t now_ms;
-    uint64_t start;        /**< the offset of the reply in the output stream */
-    blitzdb_status status; /**< the first failure */
+    int64_t now_ms;               /**< 0 until since() reads the clock */
+    uint64_t start;               /**< the offset of the reply in the output stream */
+    blitzdb_status status;        /**< the first failure */
 };
 
 /** One list in a report. */
@@ -36,20 +36,14 @@ static void begin(struct report *report, struct bzs_call *call, struct bzs_slice
                               .db = call->db,
                               .key = key,
                               .span = BLITZDB_STREAM_SPAN_INIT,
-                              .now_ms = bzs_data_now_ms(call),
                               .start = bzs_reply_stream_end(call->reply)};
 }
 
-/** Works like begin() for several reads. Returns false if the stream cannot be read. */
+/** Works like begin() for several reads. Returns false on failure. An absent key gives an empty view. */
 static bool begin_in_view(struct report *report, struct bzs_call *call, struct bzs_slice key) {
-    uint32_t type = BLITZDB_TYPE_NONE;
     begin(report, call, (struct bzs_slice){NULL, 0});
     report->status = blitzdb_value_freeze(call->db, key.data, key.size, BLITZDB_TYPE_STREAM, &report->value);
     report->db = blitzdb_value_handle(report->value);
-    if (report->status == BLITZDB_OK)
-        report->status = blitzdb_type_of(report->db, NULL, 0, &type);
-    if (report->status == BLITZDB_OK && type == BLITZDB_TYPE_NONE)
-        report->status = BLITZDB_NOT_FOUND;
     return report->status == BLITZDB_OK;
 }
 
@@ -144,7 +138,11 @@ static struct report *next_named(struct list *list, size_t fields, const void *n
     return report;
 }
 
-static int64_t since(const struct report *report, int64_t time_ms) {
+/** The clock is read after the library has filtered by idle time, so no entry appears less idle than asked
+ * for. */
+static int64_t since(struct report *report, int64_t time_ms) {
+    if (report->now_ms == 0)
+        report->now_ms = bzs_data_now_ms(report->call);
     return time_ms < 0 ? -1 : time_ms < report->now_ms ? report->now_ms - time_ms : 0;
 }
 
@@ -169,7 +167,7 @@ static void end_info(const struct report *report) {
 }
 
 static int show_consumer(void *list, const blitzdb_stream_consumer *consumer) {
-    const struct report *report = next_named(list, 4, consumer->name, consumer->name_size);
+    struct report *report = next_named(list, 4, consumer->name, consumer->name_size);
     put_number(report, "pending", (int64_t)consumer->pending);
     put_number(report, "idle", since(report, consumer->seen_ms));
     put_number(report, "inactive", since(report, consumer->active_ms));
@@ -282,10 +280,10 @@ static void show_full_stream(struct report *report) {
 
 static void run_stream(struct bzs_call *call) {
     struct report report;
-    if (begin_in_view(&report, call, call->argv[2])) {
+    if (begin_in_view(&report, call, call->argv[2]))
         note(&report, blitzdb_stream_describe(report.db, NULL, 0, &report.info));
+    if (report.status == BLITZDB_OK)
         (call->argc == 3 ? show_stream : show_full_stream)(&report);
-    }
     end_info(&report);
 }
 
@@ -362,7 +360,7 @@ static void show_summary(struct report *report) {
 }
 
 static int show_idle(void *list, const blitzdb_stream_pending *pending) {
-    const struct report *report = next_item(list);
+    struct report *report = next_item(list);
     return put_pending(report->reply, pending, true, since(report, pending->delivered_ms));
 }
 

@@ -136,6 +136,15 @@ def reports_count_their_key(stage):
         same((line, stats["keyspace_hits"], stats["keyspace_misses"]), (line, "1", "1"))
 
 
+def idle_times_pass_their_filter(stage):
+    """XPENDING reports no less idle time than it has filtered by, even if a millisecond ends during the call."""
+    stage.run(CREATE, *adding(1), "XREADGROUP GROUP g c STREAMS k >")
+    for _ in range(100):
+        lines = ["XCLAIM k g c 0 1 JUSTID"] + ["XPENDING k g IDLE 1 - + 1"] * 600
+        replies = read(send(stage.own, *lines), len(lines))[1:]
+        same([reply for reply in replies if reply and reply[0][2] < 1], [])
+
+
 def restore_keeps_the_counters(stage):
     """XSETID can lower the count of added entries below what a group has read."""
     stage.run(*adding(1, 2, 3), "XGROUP CREATE k g $ ENTRIESREAD 3", "XTRIM k MAXLEN 1", "XSETID k 3 ENTRIESADDED 1")
@@ -185,6 +194,7 @@ CASES = [
     consumers_take_turns,
     summary_of_pending,
     reports_count_their_key,
+    idle_times_pass_their_filter,
     consumer_ends_with_its_group,
     wait_in_vain,
     nothing_lost_nothing_twice,
