@@ -149,6 +149,7 @@ def sets() -> Iterator[Workload]:
     yield row("smove", lambda s: [f"SMOVE set spare member:{s.number % s.size}", f"SMOVE spare set member:{s.number % s.size}"])
     yield row("smembers", lambda s: "SMEMBERS set", **HEAVY)
     yield row("sinter", lambda s: "SINTER set other", **HEAVY)
+    yield row("sdiff", lambda s: "SDIFF set other", **HEAVY)
     yield row("sintercard-limit", lambda s: "SINTERCARD 2 set other LIMIT 1")
     yield row("sunionstore", lambda s: "SUNIONSTORE result set other", **HEAVY)
     yield Workload("set", "integers", lambda s: [f"SADD ids {s.beyond}", f"SREM ids {s.number}"], 40, "members",
@@ -203,7 +204,7 @@ def lists() -> Iterator[Workload]:
 
 
 def batches() -> Iterator[Workload]:
-    """Commands with 100 elements, in which the cost of each element counts for more than that of the command."""
+    """Commands with at least 100 elements, in which the cost of each element counts for more than that of the command."""
     def new(step: Step, pattern: str) -> str:
         return " ".join(pattern.format(name=f"new:{at}", number=step.any) for at in range(100))
 
@@ -217,6 +218,8 @@ def batches() -> Iterator[Workload]:
               lambda s: [f"ZADD board {new(s, '{number}.5 {name}')}", f"ZREM board {new(s, '{name}')}"], fill=members)
     yield row("sorted-set", "zadd-100", lambda s: "ZADD board " + " ".join(f"{s.any} player:{s.any}" for _ in range(100)),
               fill=members)
+    yield row("hash", "load", lambda s: ["HSET hash " + " ".join(f"field:{n} {n}" for n in range(s.size)), "DEL hash"],
+              pipeline=1, clients=1)
 
 
 def tiny_collections() -> Iterator[Workload]:
