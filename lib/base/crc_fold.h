@@ -18,8 +18,8 @@ enum { BZD_CRC_BLOCK_BYTES = 256 };
  * with 0, equals that of these blocks, begun with `crc`. Returns 0, and writes nothing, if the input is too
  * short to gain from folding or the processor lacks the instructions.
  *
- * For a CRC of w bits, `powers` has x^(8 * BZD_CRC_BLOCK_BYTES + w - 1) and that power divided by x^64,
- * modulo the polynomial and in reversed bits.
+ * For a CRC of w bits, let n be 8 * BZD_CRC_BLOCK_BYTES + w - 1. Then `powers[0]` is x^n and `powers[1]` is
+ * x^(n - 64), both modulo the polynomial and in reversed bits.
  */
 size_t bzd_crc_fold(const uint64_t powers[2], uint64_t crc, const uint8_t *bytes, size_t size,
                     uint8_t block_out[BZD_CRC_BLOCK_BYTES]);

@@ -161,7 +161,8 @@ static void take_over(struct delivering *delivering, struct bzd_stream_pending p
     update->outcome.delivered++;
 }
 
-/** Claims an id if it is idle enough. `row` is its entry, or NULL if that was removed. */
+/** Claims an id if it is idle enough. If its entry was removed, `row` is NULL and the id stops being pending.
+ */
 static void claim_one(struct delivering *delivering, blitzdb_stream_id id, const blitzdb_element *row) {
     struct bzd_stream_update *update = delivering->update;
     struct bzd_stream_pending pending = {.id = id, .deliveries = 1};

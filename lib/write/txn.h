@@ -12,8 +12,9 @@
  * A change to a collection is staged as a new entry that shares all unchanged pages with the current entry.
  * Its record is encoded at once, after the records of earlier changes, and so is the record of a write to a
  * part of a string (patch.h). The records for the final states of other keys follow at the commit. If a
- * change to a collection is the only one, it may be made in place instead (txn_edit.h). It cannot be undone
- * then, so bzd_txn_reserve() first makes sure that the commit will succeed.
+ * change to a collection is the only one, its record may be borrowed and encoded at the commit too. The
+ * change may also be made in place (txn_edit.h). It cannot be undone then, so bzd_txn_reserve() first makes
+ * sure that the commit will succeed.
  *
  * A transaction belongs to one thread. It holds the write locks of its keys' shards until it commits or
  * aborts, unless it is striped (striped.h).

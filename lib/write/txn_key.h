@@ -13,7 +13,7 @@ enum bzd_change {
     BZD_CHANGE_SET,
     BZD_CHANGE_EXPIRY, /**< Only the expiry changes, and the record is an EXPIRE_AT. */
     BZD_CHANGE_DEL,
-    BZD_CHANGE_RECORDED, /**< The transaction has already encoded the records of the change. */
+    BZD_CHANGE_RECORDED, /**< The transaction already has the records of the change. */
 };
 
 /** One key of a transaction. */
@@ -32,7 +32,7 @@ struct bzd_txn_key {
     const uint8_t *old_block; /**< the address of the entry `old_ref` */
     /* These fields describe the change that the commit will make. */
     enum bzd_change change;
-    bool has_records;        /**< The transaction has encoded records about this key. */
+    bool has_records;        /**< The transaction has records about this key. */
     uint32_t expired_fields; /**< the number of expired fields that the edits overwrite or drop */
     /** The block to publish. It is 0 if there is none, or if the entry in the table was changed in place. */
     bzd_ref staged;

@@ -64,7 +64,7 @@ bool bzs_long_listing(const struct bzs_call *call) {
 }
 
 bool bzs_long_range(const struct bzs_call *call, struct bzs_slice key, uint64_t count) {
-    /* The key of a read is always argument 1. */
+    /* bzs_long_memory() checks argument 1, which is `key` in every command that only reads. */
     return bzs_long_weight(call, key, count) >= BZS_LONG_ELEMENTS &&
            ((call->command->flags & BZS_WRITE) != 0 || bzs_long_memory(call));
 }
@@ -83,8 +83,8 @@ static bool has_many_lookups(const struct bzs_call *call, bool uses_smallest) {
     for (size_t key = sources->first; key <= (uses_smallest ? sources->last : sources->first); key++)
         if (weight_of(call, call->argv[key]) * source_count < BZS_LONG_ELEMENTS)
             return false;
-    return uses_smallest ||
-           bzs_long_keys(call); /* Together, all sources weigh at least that many of the smallest. */
+    /* If the smallest source has passed the test above, the sum of all sources passes this one. */
+    return uses_smallest || bzs_long_keys(call);
 }
 
 bool bzs_long_intersection(const struct bzs_call *call) {

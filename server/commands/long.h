@@ -55,7 +55,7 @@ bool bzs_long_memory(const struct bzs_call *call);
 /** Works like bzs_long_keys() for a call that only returns the elements of the key in argument 1. */
 bool bzs_long_listing(const struct bzs_call *call);
 
-/** Returns true if it is long to return `count` elements of a key, or to remove or store them in a write. */
+/** Returns true if returning, removing or storing `count` elements of a key is enough work to offload. */
 bool bzs_long_range(const struct bzs_call *call, struct bzs_slice key, uint64_t count);
 
 /** Works like bzs_long_keys() for an intersection, which looks up only the members of its smallest key. */

@@ -156,7 +156,7 @@ static enum bzs_resp_result next_argument(struct bzs_resp *resp, const char *dat
     return BZS_RESP_COMMAND;
 }
 
-/** Takes the complete arguments in the usual form that come next, which is faster than next_argument(). */
+/** Skips arguments while they are complete and in the usual form. That is faster than next_argument(). */
 static void skip_usual_arguments(struct bzs_resp *resp, const char *data, size_t size, size_t bulk_size_max) {
     struct bzs_resp_cursor cursor = {data + resp->parsed, data + size};
     struct bzs_slice argument;

@@ -164,7 +164,7 @@ static void run_hincrbyfloat(struct bzs_call *call) {
     }
 }
 
-/** HKEYS is not weighed, because the weight of a hash includes its values. */
+/** HKEYS counts fields instead of using bzs_long_weight(), because it does not copy the values. */
 static bool hkeys_is_long(const struct bzs_call *call) {
     return bzs_long_length(call) && bzs_long_memory(call);
 }
