@@ -641,6 +641,22 @@ def broken_redirection(server, rounds=4):
         connection.close()
 
 
+def line_of_a_subscriber(server):
+    """CLIENT LIST has the fields of Redis in their order, and counts each kind of subscription."""
+    subscriber, observer = Connection(server), Connection(server)
+    for command in (("SELECT", 5), ("CLIENT", "SETNAME", "ann"), ("CLIENT", "SETINFO", "LIB-NAME", "n" * 70),
+                    ("CLIENT", "SETINFO", "LIB-VER", "1.2"), ("SUBSCRIBE", "a"), ("PSUBSCRIBE", "b", "c"),
+                    ("SSUBSCRIBE", "{d}1", "{d}2", "{d}3")):
+        subscriber.ask(*command)
+    line = observer.ask("CLIENT", "LIST", "ID", subscriber.number)[0]
+    wanted = (rb"id=%d addr=[\d.:]+ laddr=[\d.:]+ fd=\d+ name=ann age=\d+ idle=\d+ flags=P db=5 sub=1 psub=2 ssub=3 multi=-1 "
+              rb"watch=0 qbuf=\d+ qbuf-free=\d+ argv-mem=0 multi-mem=0 rbs=\d+ rbp=\d+ obl=0 oll=0 omem=\d+ tot-mem=\d+ "
+              rb"events=rw? cmd=\w+ user=default redir=-1 resp=2 lib-name=n{64} lib-ver=1\.2\n" % subscriber.number)
+    expect(re.fullmatch(wanted, line), "the line is %r" % line)
+    subscriber.close()
+    observer.close()
+
+
 def kill_of_a_closing_client(server, size=1 << 25):
     """CLIENT KILL drops also a client that sends no more and only waits for its output to be read."""
     judges = [Connection(server) for _ in range(2 * THREADS)]
@@ -676,6 +692,7 @@ CASES = [
     misses_precede_a_new_key,
     pauses,
     broken_redirection,
+    line_of_a_subscriber,
     kill_of_a_closing_client,
 ]
 
