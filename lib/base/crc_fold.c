@@ -20,7 +20,7 @@ __attribute__((target("avx512f,vpclmulqdq"))) static void fold_blocks(const uint
             block[i] = _mm512_clmulepi64_epi128(block[i], factors, 0x00) ^
                        _mm512_clmulepi64_epi128(block[i], factors, 0x11) ^ _mm512_loadu_si512(at);
     memcpy(block_out, block, sizeof block);
-    _mm256_zeroupper(); /* gcc omits this when it optimizes for size, which slows later SSE code down. */
+    _mm256_zeroupper(); /* Later SSE code is slow without this, and gcc does not always add it. */
 }
 #endif
 

@@ -19,7 +19,7 @@ struct page_deadlines {
     int64_t next_ms;  /**< the earliest deadline after that time, or ::BZD_NEVER */
 };
 
-/** Reads the deadlines of a tree that is a single page. Every write to such a tree needs this. */
+/** Reads the deadlines of a tree or subtree that is a single page. */
 static struct page_deadlines read_deadlines(const struct bzd_tree *tree, int64_t now_ms) {
     const struct bzd_heap *heap = tree->home.heap;
     const struct bzd_page *page = bzd_heap_at(heap, tree->root);

@@ -161,7 +161,9 @@ static void take_over(struct delivering *delivering, struct bzd_stream_pending p
     update->outcome.delivered++;
 }
 
-/** Claims an id if it is idle enough. If its entry was removed, `row` is NULL and the id stops being pending.
+/**
+ * Claims an id if it is idle enough. If its entry was deleted, `row` is NULL, and the id is removed from the
+ * pending entries.
  */
 static void claim_one(struct delivering *delivering, blitzdb_stream_id id, const blitzdb_element *row) {
     struct bzd_stream_update *update = delivering->update;

@@ -138,8 +138,10 @@ static struct report *next_named(struct list *list, size_t fields, const void *n
     return report;
 }
 
-/** The clock is read after the library has filtered by idle time, so no entry appears less idle than asked
- * for. */
+/**
+ * Returns the milliseconds since a time. The clock is read only now, after the library has filtered by idle
+ * time, so that XPENDING never reports an idle time below its IDLE option.
+ */
 static int64_t since(struct report *report, int64_t time_ms) {
     if (report->now_ms == 0)
         report->now_ms = bzs_data_now_ms(report->call);
