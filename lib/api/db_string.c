@@ -282,10 +282,8 @@ general:
 
 BZD_WITH_AES static __attribute__((noinline)) blitzdb_status
 set_logged(blitzdb *db, const void *key, size_t key_size, const void *value, size_t value_size) {
-    /* The two calls let the compiler specialize set_over() for each kind of key. */
-    if (LIKELY(is_name(key_size)))
-        return set_over(db, key, key_size, value, value_size, true, true);
-    SAY(is_long(key_size));
+    if (!LIKELY(is_name(key_size)))
+        return set_in_any_keyspace(db, key, key_size, value, value_size);
     return set_over(db, key, key_size, value, value_size, true, true);
 }
 
