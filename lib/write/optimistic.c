@@ -299,10 +299,8 @@ static blitzdb_status work(struct bzd_section *section) {
 
 /* -- Adding keys ------------------------------------------------------------------------------------- */
 
-static struct bzd_spot spot_of(const struct bzd_section *section, const blitzdb_key *key) {
-    struct bzd_spot spot;
-    bzd_store_find_spot(&section->core->store, key->keyspace, bzd_slice_of(key->data, key->size), &spot);
-    return spot;
+static void find_spot(const struct bzd_section *section, const blitzdb_key *key, struct bzd_spot *spot_out) {
+    bzd_store_find_spot(&section->core->store, key->keyspace, bzd_slice_of(key->data, key->size), spot_out);
 }
 
 enum { SPOTS_KEPT = 16 };
@@ -323,7 +321,7 @@ static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *
             bzd_shard_set_add(&optimistic->shards, i);
         /* Go backwards, so that `spots_out` ends up with the locations of the first keys. */
         for (size_t i = keys != NULL ? count : 0; i-- > 0;) {
-            spots_out[i % SPOTS_KEPT] = spot_of(section, &keys[i]);
+            find_spot(section, &keys[i], &spots_out[i % SPOTS_KEPT]);
             bzd_shard_set_add(&optimistic->shards,
                               bzd_store_shard_index(store, spots_out[i % SPOTS_KEPT].hash));
         }
@@ -339,7 +337,8 @@ static bool is_in_use(const struct bzd_section *section, const blitzdb_key *key)
     if (optimistic->in_use == NULL || optimistic->due_ms <= optimistic->resumed_ms)
         return false;
     const struct bzd_slice bytes = bzd_slice_of(key->data, key->size);
-    const struct bzd_spot spot = spot_of(section, key);
+    struct bzd_spot spot;
+    find_spot(section, key, &spot);
     const struct bzd_tracked_key *tracked = find(optimistic, &spot, bytes);
     return tracked != NULL && tracked->is_in_use;
 }
@@ -371,10 +370,12 @@ blitzdb_status bzd_optimistic_add_keys(struct bzd_section *section, const blitzd
         section->whole = status == BLITZDB_OK;
     }
     for (size_t i = 0; keys != NULL && i < count && status == BLITZDB_OK; i++) {
+        struct bzd_spot *spot = &spots[i % SPOTS_KEPT];
         /* Keyspaces may have been swapped between two calls of lock_keys(). */
-        struct bzd_spot spot = i < SPOTS_KEPT && !wants_all ? spots[i] : spot_of(section, &keys[i]);
+        if (i >= SPOTS_KEPT || wants_all)
+            find_spot(section, &keys[i], spot);
         struct bzd_tracked_key *tracked =
-            find_or_add(section, &spot, bzd_slice_of(keys[i].data, keys[i].size));
+            find_or_add(section, spot, bzd_slice_of(keys[i].data, keys[i].size));
         status = tracked != NULL ? use(optimistic, tracked) : BLITZDB_NO_MEMORY;
     }
     /* Report a conflict if a key has not expired by the transaction's clock, but other threads may have seen
