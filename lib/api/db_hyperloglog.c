@@ -204,21 +204,23 @@ blitzdb_status blitzdb_hyperloglog_make_dense(blitzdb *db, const void *key, size
 
 /**
  * Stores the cached estimate in the int64_t at `estimate_out`. The estimate is negative if the cache is
- * stale.
+ * stale, and the string is then not validated yet.
  */
 static blitzdb_status read_cached(void *estimate_out, struct bzd_slice string) {
-    blitzdb_status status = bzd_hll_check(string.data, string.size);
+    const int64_t cached = string.size >= BZD_HLL_HEAD_SIZE ? bzd_hll_cached(string.data) : 0;
+    const blitzdb_status status = cached < 0 ? BLITZDB_OK : bzd_hll_check(string.data, string.size);
     if (status == BLITZDB_OK)
-        *(int64_t *)estimate_out = bzd_hll_cached(string.data);
+        *(int64_t *)estimate_out = cached;
     return status;
 }
 
 static blitzdb_status read_estimate(void *estimate_out, struct bzd_slice string) {
-    int64_t *estimate = estimate_out;
-    blitzdb_status status = read_cached(estimate, string);
-    if (*estimate < 0)
-        *estimate = bzd_hll_estimate(string.data);
-    return status;
+    const blitzdb_status status = bzd_hll_check(string.data, string.size);
+    if (status != BLITZDB_OK)
+        return status;
+    const int64_t cached = bzd_hll_cached(string.data);
+    *(int64_t *)estimate_out = cached >= 0 ? cached : bzd_hll_estimate(string.data, string.size);
+    return BLITZDB_OK;
 }
 
 blitzdb_status blitzdb_hyperloglog_count(blitzdb *db, const void *key, size_t key_size, uint64_t *count_out) {
@@ -241,7 +243,7 @@ static blitzdb_status cache_estimate(struct hll_write *write) {
     write->gap = sizeof(int64_t);
     write->has_changed = bzd_hll_cached(write->hll.bytes) < 0;
     if (write->has_changed)
-        bzd_hll_cache(&write->hll, bzd_hll_estimate(write->hll.bytes));
+        bzd_hll_cache(&write->hll, bzd_hll_estimate(write->hll.bytes, write->hll.size));
     *results->count = (uint64_t)bzd_hll_cached(write->hll.bytes);
     return BLITZDB_OK;
 }
@@ -349,9 +351,9 @@ static bool estimates_are_right(struct bzd_hll *sparse, struct bzd_hll *dense) {
             const struct bzd_slice element = {text, bzd_format_integer(count, text)};
             is_right &= bzd_hll_add(sparse, element) == bzd_hll_add(dense, element);
         }
-        const int64_t estimate = bzd_hll_estimate(dense->bytes);
-        is_right &= estimate == bzd_hll_estimate(sparse->bytes) && estimate >= count - count / 20 &&
-                    estimate <= count + count / 20;
+        const int64_t estimate = bzd_hll_estimate(dense->bytes, dense->size);
+        is_right &= estimate == bzd_hll_estimate(sparse->bytes, sparse->size) &&
+                    estimate >= count - count / 20 && estimate <= count + count / 20;
     }
     return is_right;
 }

@@ -307,7 +307,27 @@ void bzd_hll_union_add(struct bzd_hll_union *all, const uint8_t *bytes) {
     }
 }
 
-int64_t bzd_hll_estimate(const uint8_t *bytes) {
+/**
+ * Counts the registers of each value without unpacking them. The upper six bits of a run's first byte select
+ * a counter, so the loop has no branch to mispredict. The counters of the runs of zeros are ignored.
+ */
+static int64_t estimate_sparse(const uint8_t *bytes, size_t size) {
+    enum { FIRST_VALUE_AT = 0x80 >> 2 };
+    unsigned counters[FIRST_VALUE_AT - 1 + 64] = {0}, *counts = counters + FIRST_VALUE_AT - 1;
+    unsigned begins_run = 1;
+    for (size_t at = BZD_HLL_HEAD_SIZE; at < size; at++) {
+        counters[bytes[at] >> 2] += ((bytes[at] & 3U) + 1) * begins_run;
+        begins_run = (begins_run ^ 1) | (run_size(bytes[at]) == 1);
+    }
+    counts[0] = BLITZDB_HYPERLOGLOG_REGISTERS;
+    for (unsigned value = 1; value <= HLL_RUN_VALUE_MAX; value++)
+        counts[0] -= counts[value];
+    return bzd_hll_histogram_estimate(counts);
+}
+
+int64_t bzd_hll_estimate(const uint8_t *bytes, size_t size) {
+    if (bzd_hll_is_sparse(bytes))
+        return estimate_sparse(bytes, size);
     struct bzd_hll_union all = {.has_dense = false};
     bzd_hll_union_add(&all, bytes);
     return bzd_hll_registers_estimate(all.registers);

@@ -151,10 +151,8 @@ static void count_values(const uint8_t *registers, unsigned counts_out[64]) {
         counts_out[value] = tables[0][value] + tables[1][value] + tables[2][value] + tables[3][value];
 }
 
-__attribute__((cold)) int64_t bzd_hll_registers_estimate(const uint8_t *registers) {
+__attribute__((cold)) int64_t bzd_hll_histogram_estimate(const unsigned counts[64]) {
     const double m = BLITZDB_HYPERLOGLOG_REGISTERS, log_of_2 = 0.693147180559945309417;
-    unsigned counts[64];
-    count_values(registers, counts);
     double sum = m * tau(1 - counts[BZD_HLL_REST_BITS + 1] / m);
     for (size_t value = BZD_HLL_REST_BITS; value > 0; value--)
         sum = (sum + counts[value]) / 2;
@@ -165,4 +163,10 @@ __attribute__((cold)) int64_t bzd_hll_registers_estimate(const uint8_t *register
     const double estimate = scale / sum;
     const int64_t whole = (int64_t)estimate;
     return whole + (estimate - (double)whole >= 0.5);
+}
+
+__attribute__((cold)) int64_t bzd_hll_registers_estimate(const uint8_t *registers) {
+    unsigned counts[64];
+    count_values(registers, counts);
+    return bzd_hll_histogram_estimate(counts);
 }

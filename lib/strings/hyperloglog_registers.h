@@ -29,4 +29,7 @@ void bzd_hll_registers_pack(const uint8_t *registers, uint8_t *packed);
 /** Returns the estimate, which is not negative. */
 int64_t bzd_hll_registers_estimate(const uint8_t *registers);
 
+/** Returns the same estimate from the number of registers that have each value. */
+int64_t bzd_hll_histogram_estimate(const unsigned counts[64]);
+
 #endif

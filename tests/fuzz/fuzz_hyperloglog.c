@@ -34,6 +34,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     }
     bzd_hll_union_add(&all, dense.bytes);
     require(bzd_hll_registers_estimate(all.registers) >= 0);
+    require(bzd_hll_registers_estimate(all.registers) == bzd_hll_estimate(hll.bytes, hll.size));
     require_registers(&hll, &all);
 
     all.has_dense = false;

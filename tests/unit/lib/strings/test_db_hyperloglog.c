@@ -179,3 +179,17 @@ Test(hyperloglog, a_damaged_value_is_refused_and_stays) {
 
     cr_assert_eq(log_position(), before);
 }
+
+/* Byte 15 says whether the cached estimate is stale. The string is validated in either case. */
+Test(hyperloglog, a_count_refuses_an_invalid_string_whatever_its_cache_says) {
+    static const blitzdb_status refusals[] = {BLITZDB_DAMAGED_VALUE, BLITZDB_NOT_A_HYPERLOGLOG};
+    for (unsigned i = 0; i < 4; i++) {
+        const uint8_t bytes[17] = {
+            i % 2 == 0 ? 'H' : 'h', 'Y', 'L', 'L', 1, [8] = 7, [15] = i < 2 ? 0 : 0x80};
+        uint64_t count = 1;
+        OK(blitzdb_set(db, T("k"), bytes, sizeof bytes));
+        cr_assert_eq(blitzdb_hyperloglog_count_and_cache(db, T("k"), &count, NULL), refusals[i % 2]);
+        cr_assert_eq(count, 0);
+        cr_assert_eq(blitzdb_hyperloglog_count(db, T("k"), &count), refusals[i % 2]);
+    }
+}

@@ -45,15 +45,29 @@ Test(hyperloglog, estimates) {
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct bzd_hll_union all = {.has_dense = false};
         fill(&hll, 0, cases[i].count);
-        cr_assert_eq(bzd_hll_estimate(hll.bytes), cases[i].estimate);
+        cr_assert_eq(bzd_hll_estimate(hll.bytes, hll.size), cases[i].estimate);
         cr_assert_eq(hll.size, cases[i].size);
 
         fill(&hll, 0, cases[i].count / 2);
         fill(&other, cases[i].count / 3, cases[i].count);
         bzd_hll_union_add(&all, other.bytes);
         bzd_hll_merge(&hll, &all);
-        cr_assert_eq(bzd_hll_estimate(hll.bytes), cases[i].estimate);
+        cr_assert_eq(bzd_hll_estimate(hll.bytes, hll.size), cases[i].estimate);
         cr_assert_eq(hll.size, cases[i].size);
+    }
+}
+
+/* The second byte of a long run of zeros can look like any kind of run, so all lengths of gaps are tried. */
+Test(hyperloglog, sparse_estimate_equals_dense_estimate) {
+    for (unsigned gap = 1; gap <= 600; gap++) {
+        struct bzd_hll_union all = {.has_dense = false};
+        for (unsigned i = gap; i < BLITZDB_HYPERLOGLOG_REGISTERS; i += gap + i % 2)
+            all.registers[i] = (uint8_t)(1 + i / 8 % (1 + gap % 32));
+        bzd_hll_init(&hll, SIZE_MAX);
+        bzd_hll_merge(&hll, &all);
+        cr_assert(bzd_hll_is_sparse(hll.bytes));
+        cr_assert_eq(bzd_hll_estimate(hll.bytes, hll.size), bzd_hll_registers_estimate(all.registers), "%u",
+                     gap);
     }
 }
 
@@ -64,7 +78,7 @@ Test(hyperloglog, high_register_makes_dense) {
     cr_assert(bzd_hll_is_sparse(hll.bytes));
     bzd_hll_merge(&hll, &(struct bzd_hll_union){.registers[9] = 33});
     cr_assert_not(bzd_hll_is_sparse(hll.bytes));
-    cr_assert_eq(bzd_hll_estimate(hll.bytes), 2);
+    cr_assert_eq(bzd_hll_estimate(hll.bytes, hll.size), 2);
 }
 
 /* Every other length is refused, and every other name or form. */

@@ -24,6 +24,7 @@ __typeof__(bzd_bits_combine) portable_combine;
 __typeof__(bzd_hll_registers_merge) portable_merge;
 __typeof__(bzd_hll_registers_pack) portable_pack;
 __typeof__(bzd_hll_registers_estimate) portable_estimate;
+__typeof__(bzd_hll_histogram_estimate) portable_histogram_estimate;
 
 static const struct implementation implementations[] = {
     {bzd_bits_count, bzd_bits_find, bzd_bits_combine, bzd_hll_registers_merge, bzd_hll_registers_pack},
@@ -36,6 +37,7 @@ static const struct implementation implementations[] = {
 #define bzd_hll_registers_merge portable_merge
 #define bzd_hll_registers_pack portable_pack
 #define bzd_hll_registers_estimate portable_estimate
+#define bzd_hll_histogram_estimate portable_histogram_estimate
 #include "strings/bit_combine.c"
 #include "strings/bit_scan.c"
 #include "strings/hyperloglog_registers.c"
