@@ -22,6 +22,7 @@ struct source {
     const struct bzd_value *value;
     double weight;
     size_t index;
+    int64_t order; /**< the sort key */
 };
 
 struct combining {
@@ -36,8 +37,7 @@ struct combining {
     size_t skipped; /**< the search for the current member skips this many sources */
     struct bzd_value *result;
     struct bzd_members members; /**< the members that are to be added to `result` */
-    struct bzd_members table;   /**< a hash table of the members of sources 1 to `last_in_table` */
-    size_t last_in_table;       /**< Sources after this index are searched in their own trees. */
+    size_t candidate_mark;      /**< See sift_in_table(). */
     uint64_t length;
     struct bzd_buffer delta; /**< See bzd_derive(). */
 };
@@ -88,38 +88,32 @@ static const blitzdb_element *find_in(const struct bzd_value *value, struct bzd_
 }
 
 /**
- * Keeps a member of the first source if all other sources have it or, for a difference, if none of them has
- * it. `hash` is needed only if the table has members.
+ * Returns true if all sources that are not skipped have a member or, for a difference, if none of them has
+ * it. It also aggregates the member's scores.
  */
-static int sift_hashed(void *user, const blitzdb_element *element, uint32_t hash) {
-    struct combining *job = user;
-    double score = or_zero(score_in(job, job->sources, element));
+static bool belongs_to_result(const struct combining *job, blitzdb_element *member) {
     for (size_t i = job->skipped; i < job->count; i++) {
         struct bzd_found found;
-        /*
-         * For a difference, the sources that are not in the table are searched largest first, because the
-         * largest is the likeliest to contain the member.
-         */
-        const bool is_reversed = job->options.kind == BLITZDB_DIFFERENCE && i > job->last_in_table;
-        const size_t index = is_reversed ? job->count - (i - job->last_in_table) : i;
-        const blitzdb_element *other =
-            index == job->last_in_table && job->table.count > 0
-                ? bzd_members_find(&job->table, bzd_element_name(element), hash)
-                : find_in(job->sources[index].value, bzd_element_name(element), &found);
+        const blitzdb_element *other = find_in(job->sources[i].value, bzd_element_name(member), &found);
         if ((other != NULL) != (job->options.kind == BLITZDB_INTERSECTION))
-            return 0;
+            return false;
         if (other != NULL)
-            score = aggregate(job, score, score_in(job, &job->sources[i], other));
+            member->score = aggregate(job, member->score, score_in(job, &job->sources[i], other));
     }
-    const blitzdb_element member = {
-        .data = element->data, .size = element->size, .score = has_scores(job->result) ? score : 0};
-    const int status = wants_members(job) ? bzd_members_append(&job->members, &member) : BLITZDB_OK;
-    return status == BLITZDB_OK && ++job->length == job->options.limit ? ENOUGH : status;
+    if (!has_scores(job->result))
+        member->score = 0;
+    return true;
 }
 
-/** Works like sift_hashed() while the table is empty. */
-static int sift(void *job, const blitzdb_element *element) {
-    return sift_hashed(job, element, 0);
+/** Adds a member of the first source to the result if it belongs there. */
+static int sift(void *user, const blitzdb_element *element) {
+    struct combining *job = user;
+    blitzdb_element member = {
+        .data = element->data, .size = element->size, .score = or_zero(score_in(job, job->sources, element))};
+    if (!belongs_to_result(job, &member))
+        return 0;
+    const int status = wants_members(job) ? bzd_members_append(&job->members, &member) : BLITZDB_OK;
+    return status == BLITZDB_OK && ++job->length == job->options.limit ? ENOUGH : status;
 }
 
 /**
@@ -146,13 +140,25 @@ static int sift_all(struct combining *job) {
     return answer;
 }
 
-/** Sorts the smallest source first. Scores are summed in this order too, so that they round as in Redis. */
-static int by_size(const void *a, const void *b) {
+static int by_order(const void *a, const void *b) {
     const struct source *first = a, *second = b;
-    uint64_t one = bzd_value_count(first->value), other = bzd_value_count(second->value);
-    if (one != other)
-        return one < other ? -1 : 1;
+    if (first->order != second->order)
+        return first->order < second->order ? -1 : 1;
     return first->index < second->index ? -1 : 1;
+}
+
+/**
+ * Sorts the smallest source first. Scores are summed in this order too, so that they round as in Redis. A
+ * difference keeps its first source, and continues with the largest, which is the likeliest to contain a
+ * member. Its empty sources are dropped.
+ */
+static void sort_sources(struct combining *job) {
+    const size_t fixed = job->options.kind == BLITZDB_DIFFERENCE;
+    for (struct source *source = job->sources; source < job->sources + job->count; source++)
+        source->order = (fixed ? -1 : 1) * (int64_t)bzd_value_count(source->value);
+    qsort(job->sources + fixed, job->count - fixed, sizeof *job->sources, by_order);
+    while (fixed && job->count > 1 && job->sources[job->count - 1].order == 0)
+        job->count--;
 }
 
 static blitzdb_status take_sources(struct combining *job, blitzdb *const handles[]) {
@@ -163,14 +169,13 @@ static blitzdb_status take_sources(struct combining *job, blitzdb *const handles
         if (bzd_check_type(value, options->type) != BLITZDB_OK &&
             bzd_check_type(value, BLITZDB_TYPE_SET) != BLITZDB_OK)
             return BLITZDB_WRONG_TYPE;
-        job->sources[i] = (struct source){value, options->weights != NULL ? options->weights[i] : 1, i};
+        job->sources[i] = (struct source){value, options->weights != NULL ? options->weights[i] : 1, i, 0};
         only_counts_sets &= value->type != &bzd_type_sorted_set;
     }
     if (only_counts_sets) /* A count needs no scores, and the methods for plain sets are faster. */
         bzd_value_init(job->result, job->result->trees->home, &bzd_type_set);
-    const size_t fixed = options->kind == BLITZDB_DIFFERENCE;
     if (job->count > 1 && (options->kind != BLITZDB_UNION || has_scores(job->result)))
-        qsort(job->sources + fixed, job->count - fixed, sizeof *job->sources, by_size);
+        sort_sources(job);
     return BLITZDB_OK;
 }
 
@@ -197,49 +202,89 @@ static bool goes_by_pages(const struct combining *job) {
     enum { READS_FOR_SEARCH = 8 };
     const bool suits_kind = job->options.kind == BLITZDB_INTERSECTION
                                 ? job->count > 1
-                                : job->options.kind == BLITZDB_DIFFERENCE && job->count == 2 &&
-                                      job->sources[1].value->trees->root != 0;
+                                : job->options.kind == BLITZDB_DIFFERENCE && job->count == 2;
     return suits_kind && !has_scores(job->result) &&
            bzd_value_count(job->sources[1].value) < READS_FOR_SEARCH * bzd_value_count(job->sources->value) &&
            has_hash_order(job->sources[0].value) && has_hash_order(job->sources[1].value);
 }
 
 /**
- * Returns true if the operation is a difference of more than two sources, and the source at `index` is much
- * smaller than the first.
+ * Estimates the work that is saved by reading a source from start to end, instead of searching it for each of
+ * the candidates. The unit is the work of reading one member and looking it up in a hash table.
  */
-static bool is_small_subtrahend(const struct combining *job, size_t index) {
-    enum { SMALL_SHARE = 4 };
-    return job->options.kind == BLITZDB_DIFFERENCE && job->count > 2 &&
-           bzd_value_count(job->sources[index].value) < bzd_value_count(job->sources->value) / SMALL_SHARE;
+static uint64_t saving_of_reading(const struct source *source, uint64_t candidates) {
+    const uint64_t searching = candidates * (source->value->type == &bzd_type_sorted_set ? 4 : 2);
+    const uint64_t reading = bzd_value_count(source->value);
+    return searching > reading ? searching - reading : 0;
 }
 
-/**
- * Adds a member to the table. Members of the third and later sources are added only if the first source has
- * them too, which limits the table's size.
- */
-static int put_in_table(void *user, const blitzdb_element *element, uint32_t hash) {
+/** Returns true if sift_in_table() saves more work than it needs to fill its table. */
+static bool is_table_worthwhile(const struct combining *job) {
+    const uint64_t candidates = bzd_value_count(job->sources->value);
+    uint64_t saving = 0;
+    for (size_t i = 1; i < job->count; i++)
+        saving += saving_of_reading(&job->sources[i], candidates);
+    return saving > candidates && job->options.limit == 0;
+}
+
+/** Raises the mark of a candidate that the walked source has, and counts these candidates in `length`. */
+static int mark_candidate(void *user, const blitzdb_element *element, uint32_t hash) {
     struct combining *job = user;
-    struct bzd_found found;
-    blitzdb_element *old;
-    if (job->last_in_table > 1 && find_in(job->sources->value, bzd_element_name(element), &found) == NULL)
-        return 0;
-    return bzd_members_put(&job->table, element, hash, &old);
+    blitzdb_element *member = bzd_members_find(&job->members, bzd_element_name(element), hash);
+    if (member != NULL && member->value_size == job->candidate_mark) {
+        member->value_size++;
+        member->score = aggregate(job, member->score, score_in(job, job->walked, element));
+        job->length++;
+    }
+    return 0;
+}
+
+/** Removes the members that are no candidates any more, or that the remaining sources rule out. */
+static void keep_candidates(struct combining *job) {
+    struct bzd_members *members = &job->members;
+    job->length = 0;
+    for (blitzdb_element *member = members->elements; member < members->elements + members->count; member++) {
+        if (member->value_size == job->candidate_mark && belongs_to_result(job, member)) {
+            member->value_size = 0;
+            members->elements[job->length++] = *member;
+        }
+    }
+    members->count = job->length;
 }
 
 /**
- * Returns true if it is cheaper to read a source into the hash table than to search it for each member of the
- * first source. A difference need not know which source has a member, so all its small sources share the
- * table.
+ * Puts the members of the first source into a hash table, and reads each source that is small enough. The
+ * other sources are then searched for the *candidates*, which are the members that can still be in the
+ * result.
+ *
+ * The `value_size` of a member is its mark, and equals `candidate_mark` while it is a candidate. In an
+ * intersection, a member must be found in every source to keep up with that mark. In a difference, it is lost
+ * once it is found.
  */
-static bool belongs_in_table(const struct combining *job, size_t index) {
-    enum { PUTS_FOR_SEARCH = 3 };
-    if (index >= job->count || job->options.limit != 0)
-        return false;
-    const struct bzd_value *value = job->sources[index].value;
-    const uint64_t count = bzd_value_count(value), searches = bzd_value_count(job->sources->value);
-    return is_small_subtrahend(job, index) ||
-           (index == 1 && value->type == &bzd_type_sorted_set && count < PUTS_FOR_SEARCH * searches);
+static int sift_in_table(struct combining *job) {
+    const bool intersects = job->options.kind == BLITZDB_INTERSECTION;
+    uint64_t candidates = job->members.expected_count = bzd_value_count(job->sources->value);
+    job->walked = job->sources;
+    job->candidate_mark = 0;
+    const int answer = bzd_members_show_hashed(&job->members, job->walked->value, unite, job);
+    if (answer != 0)
+        return answer;
+    struct source *unread_end = job->sources + 1;
+    while (++job->walked < job->sources + job->count) {
+        /* An intersection must aggregate its scores in the order of the sources. */
+        const bool must_wait = intersects && unread_end > job->sources + 1;
+        if (must_wait || saving_of_reading(job->walked, candidates) == 0) {
+            *unread_end++ = *job->walked;
+            continue;
+        }
+        job->length = 0;
+        (void)bzd_members_show_hashed(&job->members, job->walked->value, mark_candidate, job);
+        candidates = intersects ? job->length : candidates - job->length;
+        job->candidate_mark += intersects;
+    }
+    job->count = (size_t)(unread_end - job->sources);
+    keep_candidates(job);
+    return 0;
 }
 
 static const struct source *largest_source(const struct combining *job) {
@@ -254,7 +299,7 @@ static const struct source *largest_source(const struct combining *job) {
  * must reach the result unchanged, and the result must be too large to be compact or an intset.
  */
 static bool is_close_to(const struct combining *job, const struct source *base) {
-    /* An edit costs about as much as loading this many members. Only a union of sets is edited in bulk. */
+    /* An edit costs about as much as loading this many members, unless the edits are made in bulk. */
     enum { LOADS_FOR_EDIT = 8 };
     const blitzdb_combine_options *options = &job->options;
     if (options->target == NULL || options->kind == BLITZDB_INTERSECTION || options->limit != 0 ||
@@ -270,7 +315,9 @@ static bool is_close_to(const struct combining *job, const struct source *base) 
     if (removes ? count <= others + BZD_INTSET_MAX
                 : bzd_tree_is_intset(base->value->trees) && count + others > BZD_INTSET_MAX)
         return false;
-    return others * (removes || has_scores(job->result) ? LOADS_FOR_EDIT : 1) <= count &&
+    const bool edits_in_bulk =
+        !removes && !has_scores(job->result) && !bzd_tree_is_intset(base->value->trees);
+    return others * (edits_in_bulk ? 1 : LOADS_FOR_EDIT) <= count &&
            count - (removes ? others : 0) > job->members.heap->set_limit.length_max &&
            !bzd_tree_is_compact(base->value->trees);
 }
@@ -364,7 +411,6 @@ static bool reaches_limit_early(struct combining *job) {
 
 /** Collects the members of an intersection or a difference. */
 static int sift_sources(struct combining *job) {
-    int answer = 0;
     job->skipped = 1;
     if (goes_by_pages(job)) {
         if (reaches_limit_early(job))
@@ -373,15 +419,7 @@ static int sift_sources(struct combining *job) {
         return bzd_tree_compare(job->sources[0].value->trees, job->sources[1].value->trees,
                                 job->options.kind == BLITZDB_INTERSECTION, sift_item, job);
     }
-    while (answer == 0 && belongs_in_table(job, job->last_in_table + 1)) {
-        job->skipped = ++job->last_in_table;
-        job->table.expected_count = bzd_value_count(job->sources[1].value);
-        answer = bzd_members_show_hashed(&job->table, job->sources[job->skipped].value, put_in_table, job);
-    }
-    if (answer != 0)
-        return answer;
-    return job->table.count > 0 ? bzd_members_show_hashed(&job->table, job->sources->value, sift_hashed, job)
-                                : sift_all(job);
+    return is_table_worthwhile(job) ? sift_in_table(job) : sift_all(job);
 }
 
 /**
@@ -394,17 +432,17 @@ static bool combine_integers(const struct combining *job, struct bzd_integer_set
     const bool intersects = job->options.kind == BLITZDB_INTERSECTION;
     const bool meets_intset =
         intersects && job->count > 1 && bzd_tree_is_intset(job->sources[1].value->trees);
-    const size_t appended = job->options.kind == BLITZDB_UNION ? job->count : 1;
+    const size_t added = job->options.kind == BLITZDB_UNION ? job->count : 1;
     if (job->options.limit != 0 && job->count != 2 && !meets_intset)
         return false;
     bzd_integer_set_init(set);
-    for (size_t i = 0; i < appended; i++)
-        if (!bzd_integer_set_append(set, job->sources[i].value->trees, meets_intset))
+    for (size_t i = 0; i < added; i++)
+        if (!bzd_integer_set_add(set, job->sources[i].value->trees, meets_intset))
             return false;
-    for (size_t i = appended; i < job->count; i++)
+    for (size_t i = added; i < job->count; i++)
         bzd_integer_set_filter(set, job->sources[i].value->trees, intersects,
                                i + 1 == job->count ? job->options.limit : 0);
-    if (appended > 1 || wants_members(job))
+    if (added > 1 || wants_members(job))
         bzd_integer_set_sort(set);
     return true;
 }
@@ -444,7 +482,6 @@ static int compute(struct combining *job) {
     int answer = collect_integers(job);
     if (answer == BLITZDB_BUSY)
         answer = is_union ? show_sources(job, NULL, unite) : sift_sources(job);
-    bzd_members_deinit(&job->table);
     return answer >= 0 && job->options.target != NULL ? bzd_members_store(&job->members, job->result)
                                                       : answer;
 }
@@ -482,8 +519,7 @@ static blitzdb_status combine(void *user, size_t count, blitzdb *const sources[]
     job->delta.size = 0;
     job->result = &result->scope->value->value;
     bzd_value_init(job->result, job->result->trees->home, bzd_type_at(options->type));
-    job->last_in_table = 0;
-    job->members = job->table = (struct bzd_members){.heap = job->result->trees->home.heap};
+    job->members = (struct bzd_members){.heap = job->result->trees->home.heap};
     int answer = take_sources(job, sources);
     if (answer == BLITZDB_OK)
         answer = compute(job);

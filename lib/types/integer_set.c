@@ -1,19 +1,33 @@
 #include "types/integer_set.h"
 
-bool bzd_integer_set_append(struct bzd_integer_set *set, const struct bzd_tree *tree, bool skips_others) {
+/** Merges an intset into the array, which stays sorted if it was. No branch depends on the numbers. */
+static void merge(struct bzd_integer_set *set, const struct bzd_page *page) {
+    /* The old numbers move up so far that the output cannot overtake them. */
+    const int64_t *old = memmove(set->numbers + page->head.size, set->numbers, set->count * sizeof *old);
+    const int64_t *const old_end = old + set->count;
+    int64_t *to = set->numbers;
+    for (unsigned there = 0; there < page->head.size;) {
+        const int64_t other = bzd_intset_at(page, there), number = old < old_end ? *old : other;
+        *to++ = number < other ? number : other;
+        there += number >= other;
+        old += (old < old_end) & (number <= other);
+    }
+    while (old < old_end)
+        *to++ = *old++;
+    set->count = (unsigned)(to - set->numbers);
+}
+
+bool bzd_integer_set_add(struct bzd_integer_set *set, const struct bzd_tree *tree, bool skips_others) {
     const uint64_t count = bzd_tree_count(tree->home.heap, tree->root);
-    if (count == 0 || count > BZD_INTSET_MAX - set->count)
+    if (count == 0 || count > BZD_INTSET_MAX || count > BZD_INTEGER_SET_MAX - set->count)
         return count == 0;
     struct bzd_place place;
     bzd_place_at_rank(&place, tree, 0);
-    set->is_sorted = set->count == 0 && bzd_page_is_intset(place.page);
     if (bzd_page_is_intset(place.page)) {
-        int64_t *numbers = set->numbers + set->count;
-        set->count += (unsigned)count;
-        for (unsigned i = 0; i < count; i++)
-            numbers[i] = bzd_intset_at(place.page, i);
+        merge(set, place.page);
         return true;
     }
+    set->is_sorted = false;
     do {
         const struct bzd_slice item = bzd_place_item(&place);
         if (bzd_item_is_integer(item))

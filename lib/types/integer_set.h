@@ -9,10 +9,13 @@
 
 #include "pages/intset.h"
 
+/** The array has room for the union of any two intsets. */
+enum { BZD_INTEGER_SET_MAX = 2 * BZD_INTSET_MAX };
+
 struct bzd_integer_set {
     unsigned count;
     bool is_sorted; /**< The numbers are known to be ascending and distinct. */
-    int64_t numbers[BZD_INTSET_MAX];
+    int64_t numbers[BZD_INTEGER_SET_MAX];
 };
 
 /** Makes an empty set. An initializer would clear the whole array. */
@@ -22,10 +25,11 @@ static inline void bzd_integer_set_init(struct bzd_integer_set *set) {
 }
 
 /**
- * Appends the members of a set in the order of their ranks. Returns false if they do not fit or, without
- * `skips_others`, if a member is not an integer. The array may then have some of them.
+ * Adds the members of a set. An intset is merged with the array, and any other set is appended in the order
+ * of its ranks. Returns false if the set has more than ::BZD_INTSET_MAX members, if they do not fit or,
+ * without `skips_others`, if a member is not an integer. The array may then have some of them.
  */
-bool bzd_integer_set_append(struct bzd_integer_set *set, const struct bzd_tree *tree, bool skips_others);
+bool bzd_integer_set_add(struct bzd_integer_set *set, const struct bzd_tree *tree, bool skips_others);
 /** Sorts the integers and removes the duplicates. */
 void bzd_integer_set_sort(struct bzd_integer_set *set);
 /**

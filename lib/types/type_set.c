@@ -45,7 +45,7 @@ static void find(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_
 static __attribute__((noinline)) bool to_intset(struct bzd_tree *tree, bool is_compact) {
     struct bzd_integer_set set;
     bzd_integer_set_init(&set);
-    return bzd_integer_set_append(&set, tree, false) &&
+    return bzd_integer_set_add(&set, tree, false) &&
            bzd_intset_create(tree, set.numbers, set.count, is_compact);
 }
 

@@ -62,14 +62,76 @@ Test(db_combine, subtracts_many_small_sources) {
     cr_assert_eq(searches, MEMBER_COUNT - 51);
 }
 
-/* Sources of a similar size are searched, the largest first, so a superset ends each search at once. */
+/* Much larger sources are searched, the largest first, so a superset ends each search at once. */
 Test(db_combine, searches_the_largest_source_first) {
     fill(0, 0, MEMBER_COUNT);
     for (unsigned source = 1; source < 10; source += 2)
-        fill(source, source == 5 ? 0 : MEMBER_COUNT, 2 * MEMBER_COUNT - 1);
+        fill(source, source == 5 ? 0 : MEMBER_COUNT, 6 * MEMBER_COUNT);
 
     cr_assert_eq(length_of_difference(), 0);
     cr_assert_eq(searches, MEMBER_COUNT);
+}
+
+/** Intersects the sources with these numbers, and passes the members to `see`. Returns their number. */
+static uint64_t intersect(const unsigned names[4], const double *weights, blitzdb_element_fn see,
+                          void *user) {
+    const blitzdb_combine_options options = {.struct_size = sizeof options,
+                                             .kind = BLITZDB_INTERSECTION,
+                                             .type = BLITZDB_TYPE_SORTED_SET,
+                                             .weights = weights};
+    blitzdb_key keys[4];
+    blitzdb_outcome outcome;
+    for (unsigned i = 0; i < 4; i++)
+        keys[i] = (blitzdb_key){.data = &names[i], .size = sizeof *names};
+    searches = 0;
+    cr_assert_eq(blitzdb_combine(db, 4, keys, &options, see, user, &outcome), BLITZDB_OK);
+    return outcome.length;
+}
+
+static int expect_fourfold_score(void *seen, const blitzdb_element *member) {
+    char text[16] = {0};
+    memcpy(text, member->data, member->size);
+    cr_assert_eq(member->score, 4 * strtod(text, NULL));
+    cr_assert_eq(member->value_size, 0);
+    ++*(uint64_t *)seen;
+    return 0;
+}
+
+/* Source 3 lacks the members from 400 on, so they do not count as candidates when source 5 has them. */
+Test(db_combine, reads_similar_sources_and_searches_the_rest_for_what_is_left) {
+    static const unsigned names[] = {7, 1, 5, 3};
+    uint64_t seen = 0;
+    fill(1, 0, 1000);
+    fill(3, 0, 400);
+    fill(3, 2000, 2700);
+    fill(5, 300, 1500);
+    fill(7, 350, 2000);
+
+    cr_assert_eq(intersect(names, NULL, expect_fourfold_score, &seen), 50);
+    cr_assert_eq(seen, 50);
+    cr_assert_eq(searches, 100);
+}
+
+static int note_score(void *score_out, const blitzdb_element *element) {
+    *(double *)score_out = element->score;
+    return 1;
+}
+
+/*
+ * The plain set is too large to be read, but the larger sorted set is not. If the sorted set came first, the
+ * large scores would cancel out before the 1 of the plain set is added.
+ */
+Test(db_combine, sums_the_scores_from_the_smallest_source_to_the_largest) {
+    static const unsigned names[] = {1, 3, 2, 5};
+    static const double weights[] = {0, 1e30, 1, -1e30};
+    double score = -1;
+    fill(1, 1, 100);
+    fill(3, 1, 200);
+    fill(2, 1, 250);
+    fill(5, 1, 300);
+
+    cr_assert_eq(intersect(names, weights, note_score, &score), 99);
+    cr_assert_eq(score, 0);
 }
 
 /** Adds every `step`-th number below `end` to a set. Some names are integers, and some are too long for a
@@ -196,11 +258,6 @@ Test(db_combine, keeps_a_result_without_a_target_out_of_the_store) {
     const uint64_t before = entry_bytes();
     cr_assert_eq(blitzdb_combine(db, 2, keys, &options, note_entry_bytes, &during, NULL), BLITZDB_OK);
     cr_assert_eq(during, before);
-}
-
-static int note_score(void *score_out, const blitzdb_element *element) {
-    *(double *)score_out = element->score;
-    return 1;
 }
 
 Test(db_combine, returns_no_negative_zero) {

@@ -108,6 +108,24 @@ Test(integer_set, every_form_of_source_gives_the_right_result) {
     }
 }
 
+/* Two full intsets fill the array of integers. The third source then fits only if the first two overlap. */
+Test(integer_set, a_union_of_full_intsets_is_complete) {
+    const blitzdb_combine_options options = {.struct_size = sizeof options, .target = &target};
+    for (int step = 0; step <= BZD_INTSET_MAX; step += BZD_INTSET_MAX / 4) {
+        for (int source = 0; source < SOURCES_MAX; source++) {
+            (void)del_text(db, sources[source].data);
+            for (int i = 0; i < BZD_INTSET_MAX; i++) {
+                char name[16];
+                sprintf(name, "%d", i - source * step);
+                OK(blitzdb_set_add(db, sources[source].data, 1, T(name)));
+            }
+            cr_assert(bzd_tree_is_intset(value_of(sources[source].data).trees));
+            OK(blitzdb_combine(db, (size_t)source + 1, sources, &options, NULL, NULL, &outcome));
+            cr_assert_eq(outcome.length, (uint64_t)(BZD_INTSET_MAX + source * step));
+        }
+    }
+}
+
 /* The first source has its insertion order, so only the path for integers gives an intset. */
 Test(integer_set, a_result_is_stored_as_an_intset_despite_refused_blocks_and_is_replayed) {
     const blitzdb_combine_options options = {sizeof options, BLITZDB_DIFFERENCE, .target = &target};
