@@ -112,6 +112,7 @@ def hyperloglogs() -> Iterator[Workload]:
                   fill=chain(in_chunks("PFADD monday", str), in_chunks("PFADD tuesday", str, first=500)))
     yield row("pfadd", lambda s: f"PFADD monday {s.any + s.size // 2}")
     yield row("pfcount", lambda s: "PFCOUNT monday")
+    yield row("pfadd-pfcount", lambda s: ["COPY monday page REPLACE", f"PFADD page {s.beyond}", "PFCOUNT page"], size=100, clients=1)
     yield row("pfcount-in-multi", lambda s: ["MULTI", "PFCOUNT monday", "PFCOUNT tuesday", "EXEC"], pipeline=4)
     yield row("pfcount-union", lambda s: "PFCOUNT monday tuesday", **HEAVY)
     yield row("pfmerge", lambda s: "PFMERGE week monday tuesday", **HEAVY)
@@ -157,6 +158,7 @@ def sets() -> Iterator[Workload]:
     row = partial(Workload, "set", size=40, unit="members", pipeline=4,
                   fill=chain(in_chunks("SADD ids", str), in_chunks("SADD even", lambda n: str(2 * n))))
     yield row("sdiffstore-integers", lambda s: "SDIFFSTORE result ids even")
+    yield row("sunionstore-integers", lambda s: "SUNIONSTORE result ids even")
     yield row("sinter-integers", lambda s: "SINTER ids even")
 
 
@@ -184,6 +186,8 @@ def sorted_sets() -> Iterator[Workload]:
     yield row("zintercard", lambda s: "ZINTERCARD 2 board other", **HEAVY)
     yield row("zunionstore", lambda s: "ZUNIONSTORE result 2 board other", **HEAVY)
     yield row("zinterstore", lambda s: "ZINTERSTORE result 2 board other", **HEAVY)
+    yield row("zinterstore-4", lambda s: "ZINTERSTORE result 4 day:0 day:1 day:2 day:3", **HEAVY,
+              fill=chain(*(in_chunks(f"ZADD day:{day}", lambda n: f"{n % 97} player:{n}", first=10 * day) for day in range(4))))
 
 
 def lists() -> Iterator[Workload]:
