@@ -62,11 +62,24 @@ enum {
 };
 
 /**
+ * Returns the address of a block. Most blocks of a tree are in one arena, so the processor can read that
+ * arena's table while the reference is still being loaded. The empty statement keeps the compiler from
+ * replacing the branch with a dependency on the reference.
+ */
+static inline void *block_at(struct bzd_place *place, bzd_ref ref) {
+    unsigned difference = bzd_heap_arena_of(ref) ^ place->arena;
+    __asm__("" : "+r"(difference));
+    if (__builtin_expect(difference != 0, 0))
+        place->arena = bzd_heap_arena_of(ref);
+    return bzd_arena_at(&place->heap->arenas[place->arena], bzd_heap_in_arena(ref));
+}
+
+/**
  * Enters a block, and returns it if it is a node. For a page, it moves the place to the first item and
  * returns NULL.
  */
 static inline struct bzd_node *enter(struct bzd_place *place, bzd_ref ref, size_t searched_bytes) {
-    void *block = bzd_heap_at(place->heap, ref);
+    void *block = block_at(place, ref);
     for (size_t at = 64; at < searched_bytes; at += 64)
         bzd_prefetch((const uint8_t *)block + at);
     if ((((const struct bzd_head *)block)->flags & BZD_IS_NODE) != 0)
@@ -84,6 +97,7 @@ static inline struct bzd_node *enter_root(struct bzd_place *place, const struct 
     place->index = 0;
     place->depth = 0;
     place->intset_rank = 0;
+    place->arena = bzd_heap_arena_of(tree->root);
     return tree->root != 0 ? enter(place, tree->root, PAGE_SEARCHED) : NULL;
 }
 
@@ -131,6 +145,7 @@ bool bzd_place_at_bookmark(struct bzd_place *place, const struct bzd_tree *tree,
     bzd_ref ref = tree->root;
     place->heap = tree->home.heap;
     place->depth = place->intset_rank = 0;
+    place->arena = bzd_heap_arena_of(ref);
     memcpy(place->slots, bookmark->slots, sizeof place->slots);
     /* Nothing is prefetched, because the path was visited a moment ago. */
     for (struct bzd_node *node; (node = enter(place, ref, 0)) != NULL; place->depth++) {
@@ -203,7 +218,8 @@ static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *
                             const struct bzd_bound *bound) {
     unsigned low = last_below(node, bound->key);
     unsigned high = low;
-    while (high + 1 < node->head.count && node->keys[high + 1] == bound->key)
+    /* The key is tested first, because that branch is predictable. The references follow the last key. */
+    while (node->keys[high + 1] == bound->key && high + 1 < node->head.count)
         high++;
     return search_children(heap, node, low, high, bound);
 }
