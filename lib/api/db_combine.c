@@ -22,7 +22,7 @@ struct source {
     const struct bzd_value *value;
     double weight;
     size_t index;
-    int64_t order; /**< the sort key */
+    int64_t order; /**< the sort key: the number of members, negated for a difference */
 };
 
 struct combining {
@@ -227,7 +227,7 @@ static bool is_table_worthwhile(const struct combining *job) {
     return saving > candidates && job->options.limit == 0;
 }
 
-/** Raises the mark of a candidate that the walked source has, and counts these candidates in `length`. */
+/** Raises the mark of a candidate that the source being read contains, and counts it in `length`. */
 static int mark_candidate(void *user, const blitzdb_element *element, uint32_t hash) {
     struct combining *job = user;
     blitzdb_element *member = bzd_members_find(&job->members, bzd_element_name(element), hash);
@@ -239,7 +239,7 @@ static int mark_candidate(void *user, const blitzdb_element *element, uint32_t h
     return 0;
 }
 
-/** Removes the members that are no candidates any more, or that the remaining sources rule out. */
+/** Removes the members that are no longer candidates, or that the remaining sources rule out. */
 static void keep_candidates(struct combining *job) {
     struct bzd_members *members = &job->members;
     job->length = 0;
@@ -257,9 +257,9 @@ static void keep_candidates(struct combining *job) {
  * other sources are then searched for the *candidates*, which are the members that can still be in the
  * result.
  *
- * The `value_size` of a member is its mark, and equals `candidate_mark` while it is a candidate. In an
- * intersection, a member must be found in every source to keep up with that mark. In a difference, it is lost
- * once it is found.
+ * The `value_size` of a member is its *mark*, which increases whenever a source that is read contains the
+ * candidate. A member is a candidate while its mark equals `candidate_mark`. That is the number of sources
+ * read so far in an intersection, and 0 in a difference.
  */
 static int sift_in_table(struct combining *job) {
     const bool intersects = job->options.kind == BLITZDB_INTERSECTION;

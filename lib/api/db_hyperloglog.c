@@ -203,8 +203,8 @@ blitzdb_status blitzdb_hyperloglog_make_dense(blitzdb *db, const void *key, size
 /* -- Counting ---------------------------------------------------------------------------------------- */
 
 /**
- * Stores the cached estimate in the int64_t at `estimate_out`. The estimate is negative if the cache is
- * stale, and the string is then not validated yet.
+ * Stores the cached estimate in the int64_t at `estimate_out`. If the cache is stale, the estimate is
+ * negative, and the caller must validate the string.
  */
 static blitzdb_status read_cached(void *estimate_out, struct bzd_slice string) {
     const int64_t cached = string.size >= BZD_HLL_HEAD_SIZE ? bzd_hll_cached(string.data) : 0;

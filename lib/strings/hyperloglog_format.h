@@ -42,12 +42,15 @@ struct bzd_hll_union {
 
 /** Validates untrusted bytes as a HyperLogLog. Returns OK, NOT_A_HYPERLOGLOG or DAMAGED_VALUE. */
 blitzdb_status bzd_hll_check(const uint8_t *bytes, size_t size);
+/**
+ * Returns the cached estimate, which is negative if it is stale. It reads only the first ::BZD_HLL_HEAD_SIZE
+ * bytes, which need not be valid.
+ */
+int64_t bzd_hll_cached(const uint8_t *bytes);
 
 /* The following functions read bytes that bzd_hll_check() has accepted. */
 
 bool bzd_hll_is_sparse(const uint8_t *bytes);
-/** Returns the cached estimate, which is negative if it is stale. It reads only the header. */
-int64_t bzd_hll_cached(const uint8_t *bytes);
 /** Computes the estimate from the registers. */
 int64_t bzd_hll_estimate(const uint8_t *bytes, size_t size);
 void bzd_hll_show_runs(const uint8_t *bytes, blitzdb_hyperloglog_run_fn see, void *user);

@@ -1,8 +1,8 @@
 #include "types/integer_set.h"
 
-/** Merges an intset into the array, which stays sorted if it was. No branch depends on the numbers. */
+/** Merges an intset into the array, which stays sorted if it was. The comparisons need no branches. */
 static void merge(struct bzd_integer_set *set, const struct bzd_page *page) {
-    /* The old numbers move up so far that the output cannot overtake them. */
+    /* The old numbers move up far enough that the output cannot overtake them. */
     const int64_t *old = memmove(set->numbers + page->head.size, set->numbers, set->count * sizeof *old);
     const int64_t *const old_end = old + set->count;
     int64_t *to = set->numbers;
