@@ -78,8 +78,7 @@ static inline void *block_at(struct bzd_place *place, bzd_ref ref) {
  * Enters a block, and returns it if it is a node. For a page, it moves the place to the first item and
  * returns NULL.
  */
-static inline struct bzd_node *enter(struct bzd_place *place, bzd_ref ref, size_t searched_bytes) {
-    void *block = block_at(place, ref);
+static inline struct bzd_node *enter(struct bzd_place *place, void *block, size_t searched_bytes) {
     for (size_t at = 64; at < searched_bytes; at += 64)
         bzd_prefetch((const uint8_t *)block + at);
     if ((((const struct bzd_head *)block)->flags & BZD_IS_NODE) != 0)
@@ -98,15 +97,14 @@ static inline struct bzd_node *enter_root(struct bzd_place *place, const struct 
     place->depth = 0;
     place->intset_rank = 0;
     place->arena = bzd_heap_arena_of(tree->root);
-    return tree->root != 0 ? enter(place, tree->root, PAGE_SEARCHED) : NULL;
+    return tree->root != 0 ? enter(place, bzd_heap_at(place->heap, tree->root), PAGE_SEARCHED) : NULL;
 }
 
 static inline struct bzd_node *enter_child(struct bzd_place *place, struct bzd_node *node, unsigned slot) {
     place->nodes[place->depth] = node;
     place->slots[place->depth++] = (uint8_t)slot;
-    if (node->head.size > 0)
-        return enter(place, bzd_node_refs(node)[slot], NODE_SEARCHED);
-    return enter(place, bzd_node_refs(node)[slot], PAGE_SEARCHED);
+    void *block = block_at(place, bzd_node_refs(node)[slot]);
+    return node->head.size > 0 ? enter(place, block, NODE_SEARCHED) : enter(place, block, PAGE_SEARCHED);
 }
 
 static void go_to(struct bzd_place *place, unsigned index) {
@@ -148,7 +146,8 @@ bool bzd_place_at_bookmark(struct bzd_place *place, const struct bzd_tree *tree,
     place->arena = bzd_heap_arena_of(ref);
     memcpy(place->slots, bookmark->slots, sizeof place->slots);
     /* Nothing is prefetched, because the path was visited a moment ago. */
-    for (struct bzd_node *node; (node = enter(place, ref, 0)) != NULL; place->depth++) {
+    for (struct bzd_node *node; (node = enter(place, bzd_heap_at(place->heap, ref), 0)) != NULL;
+         place->depth++) {
         if (place->depth == bookmark->depth || place->slots[place->depth] >= node->head.count)
             return false;
         place->nodes[place->depth] = node;

@@ -53,7 +53,7 @@ struct bzd_place {
     unsigned index;
     unsigned depth; /**< the number of nodes on the path */
     uint8_t slots[BZD_TREE_DEPTH_MAX];
-    unsigned arena; /**< the arena of the block that was entered last */
+    unsigned arena; /**< the arena in which the next block is expected */
     struct bzd_node *nodes[BZD_TREE_DEPTH_MAX];
     /* In an intset, `index` is always 0 and `body` points to `intset_item`. */
     unsigned intset_rank;
