@@ -18,12 +18,14 @@ static void merge(struct bzd_integer_set *set, const struct bzd_page *page) {
 }
 
 bool bzd_integer_set_add(struct bzd_integer_set *set, const struct bzd_tree *tree, bool skips_others) {
+    enum { MOVES_FOR_MEMBER = 8 };
     const uint64_t count = bzd_tree_count(tree->home.heap, tree->root);
     if (count == 0 || count > BZD_INTSET_MAX || count > BZD_INTEGER_SET_MAX - set->count)
         return count == 0;
     struct bzd_place place;
     bzd_place_at_rank(&place, tree, 0);
-    if (bzd_page_is_intset(place.page)) {
+    /* A merge moves the whole array, which would be too much work for each of many small sets. */
+    if (bzd_page_is_intset(place.page) && count * MOVES_FOR_MEMBER >= set->count) {
         merge(set, place.page);
         return true;
     }

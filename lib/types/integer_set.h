@@ -25,9 +25,10 @@ static inline void bzd_integer_set_init(struct bzd_integer_set *set) {
 }
 
 /**
- * Adds the members of a set. An intset is merged with the array, and any other set is appended in the order
- * of its ranks. Returns false if the set has more than ::BZD_INTSET_MAX members, if they do not fit or,
- * without `skips_others`, if a member is not an integer. The array may then have some of them.
+ * Adds the members of a set. An intset is merged with the array, unless the array is much larger. Any other
+ * set is appended in the order of its ranks. Returns false if the set has more than ::BZD_INTSET_MAX members,
+ * if they do not fit or, without `skips_others`, if a member is not an integer. The array may then have some
+ * of them.
  */
 bool bzd_integer_set_add(struct bzd_integer_set *set, const struct bzd_tree *tree, bool skips_others);
 /** Sorts the integers and removes the duplicates. */
