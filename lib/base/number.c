@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/codec.h"
 #include "base/invariant.h"
 #include "base/real.h"
 
@@ -39,17 +40,37 @@ bool bzd_parse_integer(struct bzd_slice text, int64_t *number_out) {
     return true;
 }
 
+/** Returns the four digits of a number below 10,000 as characters, with the first in the lowest byte. */
+static inline uint32_t four_digits(size_t number) {
+    static const uint8_t pairs[] =
+        "0001020304050607080910111213141516171819202122232425262728293031323334353637383940414243444546474849"
+        "505152535455565758596061626364656667686970717273747576777879808182838485868788899091929394959697989"
+        "9";
+    return bzd_load_u16(pairs + number / 100 * 2) | (uint32_t)bzd_load_u16(pairs + number % 100 * 2) << 16;
+}
+
 size_t bzd_format_integer(int64_t number, char *text) {
-    uint64_t magnitude = number < 0 ? 0 - (uint64_t)number : (uint64_t)number;
-    size_t size = number < 0 ? 2 : 1;
-    for (uint64_t power = 10; power <= magnitude; power *= 10) /* No magnitude reaches 10^19. */
-        size++;
-    char *at = text + size;
-    text[0] = '-';
-    for (; magnitude >= 10; magnitude /= 10)
-        *--at = (char)('0' + magnitude % 10);
-    *--at = (char)('0' + magnitude);
-    return size;
+    uint64_t magnitude = (uint64_t)number;
+    uint8_t *at = (uint8_t *)text;
+    if (number < 0) {
+        magnitude = 0 - magnitude;
+        *at++ = '-';
+    }
+    uint32_t groups[4]; /* the groups of four digits after the first group, from last to first */
+    unsigned count = 0;
+    for (; magnitude >= 10000; magnitude /= 10000)
+        groups[count++] = four_digits((size_t)(magnitude % 10000));
+    const uint32_t first = four_digits((size_t)magnitude);
+    if (magnitude >= 1000)
+        *at++ = (uint8_t)first;
+    if (magnitude >= 100)
+        *at++ = (uint8_t)(first >> 8);
+    if (magnitude >= 10)
+        *at++ = (uint8_t)(first >> 16);
+    *at++ = (uint8_t)(first >> 24);
+    while (count > 0)
+        at = bzd_put_u32(at, groups[--count]);
+    return (size_t)(at - (uint8_t *)text);
 }
 
 /** Number of digits `text` begins with. */

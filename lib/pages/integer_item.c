@@ -10,8 +10,11 @@ struct bzd_slice bzd_item_of_integer(int64_t number, uint8_t bytes_out[BZD_INTEG
 int64_t bzd_item_integer(struct bzd_slice item) {
     const uint8_t *bytes = item.data;
     uint64_t bits = 0;
-    for (size_t i = item.size; --i > 0;)
-        bits = bits << 8 | bytes[i];
+    if (item.size > 4) /* The two loads overlap unless the item has its full size. */
+        bits = bzd_load_u32(bytes + 1) | (uint64_t)bzd_load_u32(bytes + item.size - 4) << 8 * (item.size - 5);
+    else
+        for (size_t i = item.size; --i > 0;)
+            bits = bits << 8 | bytes[i];
     bits = bits << 6 | (bytes[0] & 63u);
     return (int64_t)((bits & 1) != 0 ? ~(bits >> 1) : bits >> 1);
 }

@@ -36,16 +36,23 @@ static struct bzd_intset *allocate(struct bzd_tree *tree, unsigned flags, unsign
     return set;
 }
 
-/* This is Shellsort with the gaps 121, 40, 13, 4 and 1. */
+/** Orders each number whose index has `index & bit == parity` with the one that is `distance` after it. */
+static void order_pairs(int64_t numbers[], size_t count, size_t bit, size_t parity, size_t distance) {
+    for (size_t i = parity; i + distance < count; i = (((i | bit) + 1) & ~bit) | parity) {
+        const int64_t first = numbers[i], second = numbers[i + distance];
+        numbers[i] = first < second ? first : second;
+        numbers[i + distance] = first < second ? second : first;
+    }
+}
+
+/* This is Batcher's merge exchange. It is a sorting network, so no branch depends on the numbers. */
 void bzd_intset_sort(int64_t numbers[], unsigned count) {
-    for (unsigned gap = 121; gap > 0; gap /= 3)
-        for (unsigned i = gap; i < count; i++) {
-            const int64_t number = numbers[i];
-            unsigned at = i;
-            for (; at >= gap && numbers[at - gap] > number; at -= gap)
-                numbers[at] = numbers[at - gap];
-            numbers[at] = number;
-        }
+    const size_t top = (size_t)1 << (63 - __builtin_clzll(count | 1));
+    for (size_t bit = top; bit > 0; bit /= 2) {
+        order_pairs(numbers, count, bit, 0, bit);
+        for (size_t higher = top; higher > bit; higher /= 2)
+            order_pairs(numbers, count, bit, bit, higher - bit);
+    }
 }
 
 bool bzd_intset_create(struct bzd_tree *tree, int64_t numbers[], unsigned count, bool is_compact) {

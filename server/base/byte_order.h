@@ -8,6 +8,10 @@
 
 #include <stdint.h>
 
+static inline uint16_t bzs_load_u16(const uint8_t *from) {
+    return (uint16_t)(from[0] | from[1] << 8);
+}
+
 static inline uint32_t bzs_load_u32(const uint8_t *from) {
     return (uint32_t)from[0] | (uint32_t)from[1] << 8 | (uint32_t)from[2] << 16 | (uint32_t)from[3] << 24;
 }

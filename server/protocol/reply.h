@@ -96,6 +96,8 @@ void bzs_reply_double(struct bzs_reply *reply, double number);
 /** Like bzs_reply_double(), but for a number that is already formatted as text. */
 void bzs_reply_double_text(struct bzs_reply *reply, const char *text, size_t size);
 void bzs_reply_bulk(struct bzs_reply *reply, const void *data, size_t size);
+/** Writes a bulk string that holds a number in decimal. */
+void bzs_reply_bulk_integer(struct bzs_reply *reply, int64_t number);
 /** `$size\r\n`: announces a bulk string whose bytes and line end follow. */
 void bzs_reply_bulk_head(struct bzs_reply *reply, size_t size);
 /**

@@ -136,8 +136,11 @@ static int add_match(void *user, const blitzdb_element *element) {
     return 0;
 }
 
-/** Collects the matches in a RESP2 buffer, because the scores of a scan are strings in both protocols. */
-static blitzdb_status gather(struct bzs_call call, uint32_t type, uint64_t length, struct bzs_scan *scan) {
+/**
+ * Collects the matches of the whole collection, or else of one step. They go into a RESP2 buffer, because the
+ * scores of a scan are strings in both protocols.
+ */
+static blitzdb_status gather(struct bzs_call call, uint32_t type, bool is_whole, struct bzs_scan *scan) {
     struct bzs_slice key = call.argv[1];
     struct matches matches;
     unsigned shape = scan->without_values ? 0 : types[type].whole;
@@ -146,10 +149,8 @@ static blitzdb_status gather(struct bzs_call call, uint32_t type, uint64_t lengt
     matches.pattern = scan->pattern;
     bzs_listing_begin(&matches.listing, &call, shape, NULL);
 
-    /* One step returns the whole of a small set anyway, and the listing sorts the set's integers. */
-    bool is_small_set = type == BLITZDB_TYPE_SET && length <= scan->count;
     blitzdb_status status =
-        scan->cursor == 0 && !is_small_set && bzs_encoding_is_sorted(&call, key, type, (int64_t)length)
+        is_whole
             ? blitzdb_collection_range(call.db, key.data, key.size, type, NULL, add_match, &matches, NULL)
             : blitzdb_collection_walk(call.db, key.data, key.size, type, &scan->cursor, scan->count,
                                       add_match, &matches);
@@ -157,6 +158,24 @@ static blitzdb_status gather(struct bzs_call call, uint32_t type, uint64_t lengt
     bzs_listing_end(&matches.listing, status);
     scan->found_count = matches.listing.shown * ((shape & (BZS_WITH_VALUES | BZS_WITH_SCORES)) != 0 ? 2 : 1);
     return status;
+}
+
+/** Runs a step of a scan. Like Redis, it returns all of a collection whose encoding is sorted. */
+static blitzdb_status run_step(struct bzs_call *call, uint32_t type, uint64_t length, struct bzs_scan *scan) {
+    if (scan->cursor != 0)
+        return gather(*call, type, false, scan);
+    if (type != BLITZDB_TYPE_SET)
+        return gather(*call, type, bzs_encoding_is_sorted(call, call->argv[1], type, (int64_t)length), scan);
+
+    /* The encoding of a set is checked last, because that reads all members, as one step usually does. */
+    blitzdb_status status = gather(*call, type, false, scan);
+
+    if (status != BLITZDB_OK || scan->cursor == 0 ||
+        !bzs_encoding_is_sorted(call, call->argv[1], type, (int64_t)length))
+        return status;
+    scan->cursor = 0;
+    bzs_reply_truncate(&scan->found, 0);
+    return gather(*call, type, true, scan);
 }
 
 void bzs_elements_scan(struct bzs_call *call, uint32_t type) {
@@ -174,7 +193,7 @@ void bzs_elements_scan(struct bzs_call *call, uint32_t type) {
         scan.cursor = 0;
         bzs_scan_end(&scan, call, status);
     } else if (bzs_scan_options(&scan, call, type)) {
-        bzs_scan_end(&scan, call, gather(*call, type, length, &scan));
+        bzs_scan_end(&scan, call, run_step(call, type, length, &scan));
     }
 }
 

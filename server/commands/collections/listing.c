@@ -74,10 +74,26 @@ static void announce(struct bzs_reply *reply, unsigned shape, uint64_t count) {
         bzs_reply_array(reply, has_pairs(shape) && (shape & BZS_NESTED) == 0 ? 2 * count : count);
 }
 
-static int by_number(const void *a, const void *b) {
-    const int64_t *first = a, *second = b;
+/** Orders each number whose index has `index & bit == parity` with the one that is `distance` after it. */
+static void order_pairs(int64_t numbers[], size_t count, size_t bit, size_t parity, size_t distance) {
+    for (size_t i = parity; i + distance < count; i = (((i | bit) + 1) & ~bit) | parity) {
+        const int64_t first = numbers[i], second = numbers[i + distance];
+        numbers[i] = first < second ? first : second;
+        numbers[i + distance] = first < second ? second : first;
+    }
+}
 
-    return (*first > *second) - (*first < *second);
+/**
+ * Sorts with Batcher's merge exchange. No branch depends on the numbers, so for the members of a small set it
+ * is several times as fast as qsort().
+ */
+static void sort_integers(int64_t numbers[], size_t count) {
+    const size_t top = (size_t)1 << (63 - __builtin_clzll(count | 1));
+    for (size_t bit = top; bit > 0; bit /= 2) {
+        order_pairs(numbers, count, bit, 0, bit);
+        for (size_t higher = top; higher > bit; higher /= 2)
+            order_pairs(numbers, count, bit, bit, higher - bit);
+    }
 }
 
 /**
@@ -85,15 +101,14 @@ static int by_number(const void *a, const void *b) {
  * are written directly, without sorting.
  */
 static void write_held(struct bzs_listing *listing, bool sorts) {
-    char text[BZS_DECIMAL_SIZE];
     size_t ascending = 1;
 
     while (ascending < listing->held && listing->integers[ascending - 1] < listing->integers[ascending])
         ascending++;
     if (sorts && ascending < listing->held)
-        qsort(listing->integers, listing->held, sizeof(*listing->integers), by_number);
+        sort_integers(listing->integers, listing->held);
     for (size_t i = 0; i < listing->held; i++)
-        bzs_reply_bulk(listing->call->reply, text, bzs_format_integer(listing->integers[i], text));
+        bzs_reply_bulk_integer(listing->call->reply, listing->integers[i]);
     if (listing->integers != listing->few)
         free(listing->integers);
     listing->integers = listing->few;

@@ -4,10 +4,9 @@
  */
 #include "commands/keys/scan.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
+#include "base/decimal.h"
 #include "commands/long.h"
 #include "session/shared/shared.h"
 #include "sharding/router.h"
@@ -250,14 +249,13 @@ bool bzs_scan_options(struct bzs_scan *scan, struct bzs_call *call, uint32_t typ
 }
 
 void bzs_scan_end(struct bzs_scan *scan, struct bzs_call *call, blitzdb_status status) {
-    char cursor[24];
+    char cursor[BZS_DECIMAL_SIZE];
 
     if (bzs_data_succeeded(call, scan->found.failed ? BLITZDB_NO_MEMORY : status)) {
         if (call->server->raft_status != NULL)
             scan->cursor = bzs_cursor_tag_add(scan->tag, scan->cursor);
-        snprintf(cursor, sizeof(cursor), "%" PRIu64, scan->cursor);
         bzs_reply_array(call->reply, 2);
-        bzs_reply_text(call->reply, cursor);
+        bzs_reply_bulk(call->reply, cursor, bzs_format_unsigned(scan->cursor, cursor));
         reply_findings(call, scan);
     }
     bzs_reply_deinit(&scan->found);

@@ -147,7 +147,6 @@ static void reply_fields(struct bzs_reply *reply, struct fields *fields) {
 
 void bzs_sentinel_report_address(const struct bzs_sentinel_report *report) {
     struct bzs_reply *reply = report->call->reply;
-    char digits[BZS_DECIMAL_SIZE];
     /* After a null reply the client asks the next member, which may reach a quorum and know the leader. */
     if (!report->master.is_up) {
         bzs_reply_null_array(reply);
@@ -156,7 +155,7 @@ void bzs_sentinel_report_address(const struct bzs_sentinel_report *report) {
     struct bzs_endpoint endpoint = master_endpoint(report);
     bzs_reply_array(reply, 2);
     bzs_reply_text(reply, endpoint.host);
-    bzs_reply_bulk(reply, digits, bzs_format_integer(endpoint.port, digits));
+    bzs_reply_bulk_integer(reply, endpoint.port);
 }
 
 void bzs_sentinel_report_master(const struct bzs_sentinel_report *report) {

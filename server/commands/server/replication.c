@@ -88,11 +88,6 @@ static void run_sync(struct bzs_call *call) {
                                                              .is_rdb_only = session->syncs_rdb_only});
 }
 
-static void reply_digits(struct bzs_reply *reply, int64_t number) {
-    char digits[BZS_DECIMAL_SIZE];
-    bzs_reply_bulk(reply, digits, bzs_format_integer(number, digits));
-}
-
 static void reply_as_leader(const struct bzs_call *call, const struct bzs_group_view *view) {
     struct bzs_reply *reply = call->reply;
     bzs_reply_array(reply, 3);
@@ -104,8 +99,8 @@ static void reply_as_leader(const struct bzs_call *call, const struct bzs_group_
         bzs_session_endpoint(call->session, view->peers[i].address, &endpoint);
         bzs_reply_array(reply, 3);
         bzs_reply_text(reply, endpoint.host);
-        reply_digits(reply, endpoint.port);
-        reply_digits(reply, (int64_t)view->peers[i].position);
+        bzs_reply_bulk_integer(reply, endpoint.port);
+        bzs_reply_bulk_integer(reply, (int64_t)view->peers[i].position);
     }
 }
 

@@ -10,11 +10,10 @@
 
 static void run_time(struct bzs_call *call) {
     struct timespec now;
-    char digits[BZS_DECIMAL_SIZE];
     clock_gettime(CLOCK_REALTIME, &now);
     bzs_reply_array(call->reply, 2);
-    bzs_reply_bulk(call->reply, digits, bzs_format_integer(now.tv_sec, digits));
-    bzs_reply_bulk(call->reply, digits, bzs_format_integer(now.tv_nsec / 1000, digits));
+    bzs_reply_bulk_integer(call->reply, now.tv_sec);
+    bzs_reply_bulk_integer(call->reply, now.tv_nsec / 1000);
 }
 
 static void run_lastsave(struct bzs_call *call) {

@@ -59,21 +59,11 @@ bool bzs_arg_stream_span(struct bzs_call *call, size_t first, size_t last, blitz
            bzs_arg_stream_bound(call, last, true, &span->max);
 }
 
-/** Writes the digits of a number just before `end`, and returns their start. */
-static char *prepend(char *end, uint64_t number) {
-    do
-        *--end = (char)('0' + number % 10);
-    while ((number /= 10) != 0);
-    return end;
-}
-
 void bzs_reply_stream_id(struct bzs_reply *reply, blitzdb_stream_id id) {
     char text[2 * BZS_DECIMAL_SIZE + 1];
-    char *end = text + sizeof(text);
-    char *dash = prepend(end, id.sequence) - 1;
-    const char *begin = prepend(dash, id.ms);
-    *dash = '-';
-    bzs_reply_bulk(reply, begin, (size_t)(end - begin));
+    size_t size = bzs_format_unsigned(id.ms, text);
+    text[size++] = '-';
+    bzs_reply_bulk(reply, text, size + bzs_format_unsigned(id.sequence, text + size));
 }
 
 bool bzs_stream_ids_init(struct bzs_stream_ids *ids, struct bzs_call *call, size_t first, size_t count_max) {

@@ -328,13 +328,12 @@ static int take_end(void *user, const blitzdb_stream_pending *pending) {
 
 static int take_busy(void *user, const blitzdb_stream_consumer *consumer) {
     struct summary *summary = user;
-    char count[BZS_DECIMAL_SIZE];
     if (consumer->pending == 0)
         return 0;
     summary->busy_count++;
     bzs_reply_array(&summary->busy, 2);
     bzs_reply_bulk(&summary->busy, consumer->name, consumer->name_size);
-    bzs_reply_bulk(&summary->busy, count, bzs_format_integer((int64_t)consumer->pending, count));
+    bzs_reply_bulk_integer(&summary->busy, (int64_t)consumer->pending);
     return summary->busy.failed;
 }
 

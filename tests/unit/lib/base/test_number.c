@@ -1,6 +1,7 @@
 /* Integers and doubles in values. */
 #include <criterion/criterion.h>
 #include <float.h>
+#include <inttypes.h>
 #include <locale.h>
 #include <math.h>
 #include <stdio.h>
@@ -31,6 +32,25 @@ Test(integer, round_trip) {
     check_integer("10", 10);
     check_integer("9223372036854775807", INT64_MAX);
     check_integer("-9223372036854775808", INT64_MIN);
+}
+
+/** Compares the text of a number with that of printf(), and checks that nothing is written after it. */
+static void check_formatted(int64_t number) {
+    char wanted[32] = {0}, text[32] = {0};
+    const int size = snprintf(wanted, sizeof wanted, "%" PRId64, number);
+    if (bzd_format_integer(number, text) != (size_t)size || memcmp(text, wanted, sizeof text) != 0)
+        cr_assert_fail("%s is written as %.32s", wanted, text);
+}
+
+Test(integer, is_formatted_with_every_group_of_digits_and_every_length) {
+    for (int64_t number = -20000; number <= 20000; number++)
+        check_formatted(number);
+    for (int64_t power = 1; power <= INT64_MAX / 10;) {
+        power *= 10;
+        const int64_t numbers[] = {power - 1, power, 1 - power, -power, INT64_MAX / power};
+        for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++)
+            check_formatted(numbers[i]);
+    }
 }
 
 /* Everything else is refused, and the output is not touched. */

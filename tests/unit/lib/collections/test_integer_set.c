@@ -126,6 +126,34 @@ Test(integer_set, a_union_of_full_intsets_is_complete) {
     }
 }
 
+/* An intset that is much smaller than the array is appended instead of merged, and may repeat a number. */
+Test(integer_set, a_union_with_a_much_smaller_intset_has_no_duplicates) {
+    make_pool();
+    fill_source(0, 400, 500, true, false);
+    fill_source(1, 30, 600, true, false);
+    fill_source(2, 200, 600, true, false);
+    cr_assert(bzd_tree_is_intset(value_of("b").trees));
+
+    check_combination(BLITZDB_UNION, 2, 0);
+    check_combination(BLITZDB_UNION, 3, 0);
+}
+
+Test(integer_set, sorts_every_count_of_numbers) {
+    int64_t numbers[2 * BZD_INTSET_MAX];
+    for (unsigned count = 0; count <= 2 * BZD_INTSET_MAX; count += count < 300 ? 1 : 181) {
+        for (unsigned i = 0; i < count; i++) { /* This shuffles pairs of equal numbers. */
+            const uint64_t other = rng_below(&rng, i + 1);
+            numbers[i] = other < i ? numbers[other] : 0;
+            numbers[other] = (int64_t)(i / 2) - 20;
+        }
+        bzd_intset_sort(numbers, count);
+        unsigned sorted = 0;
+        while (sorted < count && numbers[sorted] == (int64_t)(sorted / 2) - 20)
+            sorted++;
+        cr_assert_eq(sorted, count);
+    }
+}
+
 /* The first source has its insertion order, so only the path for integers gives an intset. */
 Test(integer_set, a_result_is_stored_as_an_intset_despite_refused_blocks_and_is_replayed) {
     const blitzdb_combine_options options = {sizeof options, BLITZDB_DIFFERENCE, .target = &target};

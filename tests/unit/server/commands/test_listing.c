@@ -1,4 +1,4 @@
-/* Fails the allocations that sort the reply for a large set of integers. */
+/* Tests that the reply for a set of integers is sorted, even while allocations fail. */
 #include <stdio.h>
 
 #include "commands/collections/listing.h"
@@ -56,6 +56,27 @@ static void fail_each_allocation(const struct bzs_slice *argv, size_t argc) {
     while (!is_answered(argv, argc, allocations))
         cr_assert_lt(++allocations, 100);
     cr_assert_geq(allocations, 2);
+}
+
+/* The sort makes other comparisons for each count. The numbers are added in a scattered order. */
+Test(listing, sorts_every_number_of_integers) {
+    enum { COUNT_MAX = 131, STRIDE = 50 };
+    char command[32], wanted[COUNT_MAX * 16];
+    bool is_member[COUNT_MAX] = {0};
+    struct talk talk;
+    begin_talk(&talk);
+    for (int count = 1; count <= COUNT_MAX; count++) {
+        const int added = count * STRIDE % COUNT_MAX;
+        snprintf(command, sizeof(command), "SADD few %d", added - 70);
+        cr_assert_str_eq(ask(&talk, command), ":1\r\n");
+        is_member[added] = true;
+        int size = sprintf(wanted, "*%d\r\n", count);
+        for (int i = 0; i < COUNT_MAX; i++)
+            if (is_member[i])
+                size += sprintf(wanted + size, "$%d\r\n%d\r\n", snprintf(NULL, 0, "%d", i - 70), i - 70);
+        cr_assert_str_eq(ask(&talk, "SMEMBERS few"), wanted);
+    }
+    end_talk(&talk);
 }
 
 Test(listing, smembers_is_sorted_or_fails) {

@@ -1,5 +1,6 @@
 /* The reply writer: what every kind of answer looks like in both protocols, and how its buffer behaves. */
 #include <criterion/criterion.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -282,6 +283,35 @@ Test(decimal, parse) {
         cr_assert_eq(bzs_parse_integer(text, &number), cases[i].valid, "'%s'", cases[i].text);
         cr_assert_eq(number, cases[i].number, "'%s'", cases[i].text);
     }
+}
+
+/** Compares a number with the text of printf(), on its own and as a bulk string. */
+static void check_formatted(int64_t number) {
+    char wanted[32] = {0}, text[32] = {0}, bulk[48];
+    const int size = snprintf(wanted, sizeof(wanted), "%" PRId64, number);
+    if (bzs_format_integer(number, text) != (size_t)size || memcmp(text, wanted, sizeof(text)) != 0)
+        cr_assert_fail("%s is written as %.32s", wanted, text);
+    snprintf(bulk, sizeof(bulk), "$%d\r\n%s\r\n", size, wanted);
+    bzs_reply_bulk_integer(&reply, number);
+    expect(bulk);
+}
+
+Test(reply, integers_with_every_group_of_digits_and_every_length) {
+    for (int64_t number = -200; number <= 10100; number++)
+        check_formatted(number);
+    for (int64_t power = 1; power <= INT64_MAX / 10;) {
+        power *= 10;
+        const int64_t numbers[] = {power - 1, power, 1 - power, -power, INT64_MAX / power};
+        for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
+            check_formatted(numbers[i]);
+    }
+    check_formatted(INT64_MIN);
+}
+
+Test(decimal, formats_the_largest_unsigned_number) {
+    char text[BZS_DECIMAL_SIZE];
+    cr_assert_eq(bzs_format_unsigned(UINT64_MAX, text), sizeof(text));
+    cr_assert_arr_eq(text, "18446744073709551615", sizeof(text));
 }
 
 /* Writes bulk strings on both sides of every size at which the method of copying changes. */
