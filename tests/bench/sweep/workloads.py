@@ -160,6 +160,9 @@ def sets() -> Iterator[Workload]:
     yield row("sdiffstore-integers", lambda s: "SDIFFSTORE result ids even")
     yield row("sunionstore-integers", lambda s: "SUNIONSTORE result ids even")
     yield row("sinter-integers", lambda s: "SINTER ids even")
+    row = partial(Workload, "set", unit="members", pipeline=4, fill=in_chunks("SADD ids", lambda n: str(n * 7654321 % 9999991)))
+    yield row("smembers-integers", lambda s: "SMEMBERS ids", 10)
+    yield row("sscan-integers", lambda s: "SSCAN ids 0", 40)
 
 
 def sorted_sets() -> Iterator[Workload]:
