@@ -6,6 +6,7 @@ add_library(
     heap.c
     import_marks.c
     input.c
+    integer_sort.c
     deadlines.c
     decimal.c
     floating.c

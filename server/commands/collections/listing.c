@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/integer_sort.h"
 #include "commands/long.h"
 #include "session/dispatch/offload.h"
 #include "session/shared/shared.h"
@@ -74,28 +75,6 @@ static void announce(struct bzs_reply *reply, unsigned shape, uint64_t count) {
         bzs_reply_array(reply, has_pairs(shape) && (shape & BZS_NESTED) == 0 ? 2 * count : count);
 }
 
-/** Orders each number whose index has `index & bit == parity` with the one that is `distance` after it. */
-static void order_pairs(int64_t numbers[], size_t count, size_t bit, size_t parity, size_t distance) {
-    for (size_t i = parity; i + distance < count; i = (((i | bit) + 1) & ~bit) | parity) {
-        const int64_t first = numbers[i], second = numbers[i + distance];
-        numbers[i] = first < second ? first : second;
-        numbers[i + distance] = first < second ? second : first;
-    }
-}
-
-/**
- * Sorts with Batcher's merge exchange. No branch depends on the numbers, so for the members of a small set it
- * is several times as fast as qsort().
- */
-static void sort_integers(int64_t numbers[], size_t count) {
-    const size_t top = (size_t)1 << (63 - __builtin_clzll(count | 1));
-    for (size_t bit = top; bit > 0; bit /= 2) {
-        order_pairs(numbers, count, bit, 0, bit);
-        for (size_t higher = top; higher > bit; higher /= 2)
-            order_pairs(numbers, count, bit, bit, higher - bit);
-    }
-}
-
 /**
  * Writes the integers that were buffered for sorting, in ascending order if `sorts` is true. Later elements
  * are written directly, without sorting.
@@ -106,7 +85,7 @@ static void write_held(struct bzs_listing *listing, bool sorts) {
     while (ascending < listing->held && listing->integers[ascending - 1] < listing->integers[ascending])
         ascending++;
     if (sorts && ascending < listing->held)
-        sort_integers(listing->integers, listing->held);
+        bzs_sort_integers(listing->integers, listing->held);
     for (size_t i = 0; i < listing->held; i++)
         bzs_reply_bulk_integer(listing->call->reply, listing->integers[i]);
     if (listing->integers != listing->few)
