@@ -66,6 +66,24 @@ Test(shared_pages, are_found_while_copies_change) {
         release(&trees[i]);
 }
 
+/* A collection that was copied or renamed gets its new blocks from the arena of its new key. */
+Test(shared_pages, a_cursor_follows_blocks_through_all_arenas) {
+    struct bzd_tree tree = {{&db->core->store.heap, 0}, bzd_type_list.shapes, 0};
+    struct bzd_place stepped, sought;
+    for (uint64_t i = 0; i < LENGTH; i++) {
+        tree.home.arena = (unsigned)rng_below(&rng, BZD_HEAP_ARENAS);
+        bzd_place_at_rank(&sought, &tree, i);
+        OK(bzd_tree_insert(&tree, &sought, &(struct bzd_item){.parts = {{&i, sizeof i}}}));
+    }
+
+    bzd_place_at_rank(&stepped, &tree, 0);
+    for (uint64_t i = 0; i < LENGTH; i++, (void)bzd_place_step(&stepped, false)) {
+        bzd_place_at_rank(&sought, &tree, i);
+        cr_assert(sought.body == stepped.body && memcmp(sought.body, &i, sizeof i) == 0);
+    }
+    release(&tree);
+}
+
 /* The copy keeps one page of the original, and none of its nodes. */
 Test(shared_pages, are_found_after_a_copy_has_shrunk_to_any_page) {
     const struct bzd_tree tree = make_tree();

@@ -79,6 +79,20 @@ Test(listing, sorts_every_number_of_integers) {
     end_talk(&talk);
 }
 
+/* The set has several pages, so the first step is dropped and replaced by the whole set. */
+Test(listing, sscan_returns_each_integer_once_and_ends) {
+    static char wanted[sizeof(sorted_members) + 32];
+    struct talk talk;
+    begin_talk(&talk);
+    const int size = sprintf(wanted, "*2\r\n$1\r\n0\r\n*%d\r\n%s", MEMBER_COUNT, sorted_members);
+
+    bzs_session_run(&talk.session, (const struct bzs_slice[]){{"SSCAN", 5}, {"s", 1}, {"0", 1}}, 3);
+    bzs_account_close(&talk.session);
+    cr_assert_eq(bzs_reply_pending(&talk.reply), (size_t)size);
+    cr_assert_arr_eq(talk.reply.data + talk.reply.sent, wanted, (size_t)size);
+    end_talk(&talk);
+}
+
 Test(listing, smembers_is_sorted_or_fails) {
     fail_each_allocation((const struct bzs_slice[]){{"SMEMBERS", 8}, {"s", 1}}, 2);
 }
