@@ -449,12 +449,13 @@ static bool combine_integers(const struct combining *job, struct bzd_integer_set
 
 /**
  * Collects the members of a result that combine_integers() can compute, and otherwise returns BUSY. If the
- * result is stored as an intset, it is built at once, and no members are collected.
+ * result is stored as an intset, it is built at once, and no members are collected. For a result that is not
+ * stored, comparing pages is faster.
  */
 static __attribute__((noinline)) int collect_integers(struct combining *job) {
     struct bzd_integer_set set;
     bool is_compact;
-    if (has_scores(job->result) || (!wants_members(job) && goes_by_pages(job)) ||
+    if (has_scores(job->result) || (job->options.target == NULL && goes_by_pages(job)) ||
         !combine_integers(job, &set))
         return BLITZDB_BUSY;
     job->length = job->members.expected_count = set.count;
