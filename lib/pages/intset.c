@@ -36,9 +36,12 @@ static struct bzd_intset *allocate(struct bzd_tree *tree, unsigned flags, unsign
     return set;
 }
 
-/** Orders each number whose index has `index & bit == parity` with the one that is `distance` after it. */
-static void order_pairs(int64_t numbers[], size_t count, size_t bit, size_t parity, size_t distance) {
-    for (size_t i = parity; i + distance < count; i = (((i | bit) + 1) & ~bit) | parity) {
+/**
+ * Compares each number at an index `i` that has `(i & bit) == masked` with the number at `i + distance`, and
+ * swaps the two if they are out of order.
+ */
+static void order_pairs(int64_t numbers[], size_t count, size_t bit, size_t masked, size_t distance) {
+    for (size_t i = masked; i + distance < count; i = (((i | bit) + 1) & ~bit) | masked) {
         const int64_t first = numbers[i], second = numbers[i + distance];
         numbers[i] = first < second ? first : second;
         numbers[i + distance] = first < second ? second : first;

@@ -16,7 +16,7 @@
 /** An intset is created only for at least BZD_INTSET_MIN integers, and holds at most BZD_INTSET_MAX. */
 enum { BZD_INTSET_MIN = 16, BZD_INTSET_MAX = 512 };
 
-/** Sorts numbers without allocating memory. */
+/** Sorts numbers in ascending order, without allocating memory. */
 void bzd_intset_sort(int64_t numbers[], unsigned count);
 
 /**

@@ -217,7 +217,8 @@ static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *
                             const struct bzd_bound *bound) {
     unsigned low = last_below(node, bound->key);
     unsigned high = low;
-    /* The key is tested first, because that branch is predictable. The references follow the last key. */
+    /* The key is tested first, because that branch is predictable. Reading one key too many is safe, because
+     * the references follow the keys. */
     while (node->keys[high + 1] == bound->key && high + 1 < node->head.count)
         high++;
     return search_children(heap, node, low, high, bound);

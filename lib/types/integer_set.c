@@ -17,15 +17,22 @@ static void merge(struct bzd_integer_set *set, const struct bzd_page *page) {
     set->count = (unsigned)(to - set->numbers);
 }
 
+/**
+ * Returns true if an intset of `count` members should be merged. A merge moves the whole array, so only the
+ * first few small sets are merged. For more of them, a single sort at the end costs less.
+ */
+static bool may_merge(struct bzd_integer_set *set, uint64_t count) {
+    enum { SMALL_SHARE = 8, SMALL_MERGES_MAX = 3 };
+    return count * SMALL_SHARE >= set->count || ++set->small_count <= SMALL_MERGES_MAX;
+}
+
 bool bzd_integer_set_add(struct bzd_integer_set *set, const struct bzd_tree *tree, bool skips_others) {
-    enum { MOVES_FOR_MEMBER = 8 };
     const uint64_t count = bzd_tree_count(tree->home.heap, tree->root);
     if (count == 0 || count > BZD_INTSET_MAX || count > BZD_INTEGER_SET_MAX - set->count)
         return count == 0;
     struct bzd_place place;
     bzd_place_at_rank(&place, tree, 0);
-    /* A merge moves the whole array, which would be too much work for each of many small sets. */
-    if (bzd_page_is_intset(place.page) && count * MOVES_FOR_MEMBER >= set->count) {
+    if (bzd_page_is_intset(place.page) && may_merge(set, count)) {
         merge(set, place.page);
         return true;
     }

@@ -14,21 +14,22 @@ enum { BZD_INTEGER_SET_MAX = 2 * BZD_INTSET_MAX };
 
 struct bzd_integer_set {
     unsigned count;
-    bool is_sorted; /**< The numbers are known to be ascending and distinct. */
+    unsigned small_count; /**< the number of added intsets that were much smaller than the array */
+    bool is_sorted;       /**< The numbers are known to be ascending and distinct. */
     int64_t numbers[BZD_INTEGER_SET_MAX];
 };
 
 /** Makes an empty set. An initializer would clear the whole array. */
 static inline void bzd_integer_set_init(struct bzd_integer_set *set) {
     set->count = 0;
+    set->small_count = 0;
     set->is_sorted = true;
 }
 
 /**
- * Adds the members of a set. An intset is merged with the array, unless the array is much larger. Any other
- * set is appended in the order of its ranks. Returns false if the set has more than ::BZD_INTSET_MAX members,
- * if they do not fit or, without `skips_others`, if a member is not an integer. The array may then have some
- * of them.
+ * Adds the members of a set. An intset is usually merged with the array, and any other set is appended in the
+ * order of its ranks. Returns false if the set has more than ::BZD_INTSET_MAX members, if they do not fit or,
+ * without `skips_others`, if a member is not an integer. The array may then have some of them.
  */
 bool bzd_integer_set_add(struct bzd_integer_set *set, const struct bzd_tree *tree, bool skips_others);
 /** Sorts the integers and removes the duplicates. */

@@ -19,7 +19,7 @@ bool bzs_parse_integer(struct bzs_slice text, int64_t *number_out);
 
 /** Writes the number and returns how many bytes that took. */
 size_t bzs_format_integer(int64_t number, char buffer_out[BZS_DECIMAL_SIZE]);
-/** Works like bzs_format_integer() for a number without a sign. */
+/** Works like bzs_format_integer() for a number without a sign. It writes at most 20 bytes. */
 size_t bzs_format_unsigned(uint64_t number, char *text_out);
 
 /** Value of a hexadecimal digit, -1 for anything else. */

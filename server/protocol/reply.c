@@ -290,7 +290,7 @@ void bzs_reply_bulk(struct bzs_reply *reply, const void *data, size_t size) {
 void bzs_reply_bulk_integer(struct bzs_reply *reply, int64_t number) {
     if (!reserve(reply, HEAD_SIZE_MAX + BZS_DECIMAL_SIZE + 2))
         return;
-    /* The number is formatted in place. The head has one more digit if the number has ten characters. */
+    /* The number is formatted in place. The head has two digits if the number has at least ten characters. */
     const size_t head_size = sizeof "$9\r\n" - 1 + (number >= 1000000000 || number <= -100000000);
     char *to = reply->data + reply->size;
     const size_t size = bzs_format_integer(number, to + head_size);

@@ -137,8 +137,8 @@ static int add_match(void *user, const blitzdb_element *element) {
 }
 
 /**
- * Collects the matches of the whole collection, or else of one step. They go into a RESP2 buffer, because the
- * scores of a scan are strings in both protocols.
+ * Collects the matches of one step or, with `is_whole`, of the whole collection. They go into a RESP2 buffer,
+ * because the scores of a scan are strings in both protocols.
  */
 static blitzdb_status gather(struct bzs_call call, uint32_t type, bool is_whole, struct bzs_scan *scan) {
     struct bzs_slice key = call.argv[1];
@@ -167,7 +167,8 @@ static blitzdb_status run_step(struct bzs_call *call, uint32_t type, uint64_t le
     if (type != BLITZDB_TYPE_SET)
         return gather(*call, type, bzs_encoding_is_sorted(call, call->argv[1], type, (int64_t)length), scan);
 
-    /* The encoding of a set is checked last, because that reads all members, as one step usually does. */
+    /* Checking a set's encoding reads every member. One step returns all of most small sets, so the check is
+     * made only if members remain. */
     blitzdb_status status = gather(*call, type, false, scan);
 
     if (status != BLITZDB_OK || scan->cursor == 0 ||

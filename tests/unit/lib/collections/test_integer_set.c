@@ -126,16 +126,19 @@ Test(integer_set, a_union_of_full_intsets_is_complete) {
     }
 }
 
-/* An intset that is much smaller than the array is appended instead of merged, and may repeat a number. */
-Test(integer_set, a_union_with_a_much_smaller_intset_has_no_duplicates) {
+/* The first few small intsets are merged. Later ones are appended, and may repeat numbers. */
+Test(integer_set, a_union_with_many_small_intsets_has_no_duplicates) {
+    const blitzdb_combine_options options = {.struct_size = sizeof options, .target = &target};
+    const blitzdb_key keys[] = {sources[0], sources[1], sources[1], sources[1], sources[1], sources[2]};
     make_pool();
     fill_source(0, 400, 500, true, false);
     fill_source(1, 30, 600, true, false);
-    fill_source(2, 200, 600, true, false);
-    cr_assert(bzd_tree_is_intset(value_of("b").trees));
+    fill_source(2, 30, 600, true, false);
+    cr_assert(bzd_tree_is_intset(value_of("b").trees) && bzd_tree_is_intset(value_of("c").trees));
 
-    check_combination(BLITZDB_UNION, 2, 0);
-    check_combination(BLITZDB_UNION, 3, 0);
+    OK(blitzdb_combine(db, sizeof keys / sizeof *keys, keys, &options, NULL, NULL, &outcome));
+    OK(blitzdb_collection_range(db, T("result"), SET, NULL, mark_seen, NULL, NULL));
+    expect_result(&options, SOURCES_MAX, true);
 }
 
 Test(integer_set, sorts_every_count_of_numbers) {

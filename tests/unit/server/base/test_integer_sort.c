@@ -13,8 +13,7 @@ static int by_number(const void *a, const void *b) {
     return (*first > *second) - (*first < *second);
 }
 
-/** Sorts random numbers from `min` to `min + mask`. With `has_outlier`, one of them is far above the others.
- */
+/** Sorts random numbers from `min` to `min + mask`. With `has_outlier`, one number is much larger. */
 static void check_every_count(int64_t min, uint64_t mask, bool has_outlier) {
     struct rng rng = {1};
     for (size_t count = 0; count <= COUNT_MAX; count++) {

@@ -58,7 +58,7 @@ static void fail_each_allocation(const struct bzs_slice *argv, size_t argc) {
     cr_assert_geq(allocations, 2);
 }
 
-/* The sort makes other comparisons for each count. The numbers are added in a scattered order. */
+/* The sort makes different comparisons for each count. The numbers are added in a scattered order. */
 Test(listing, sorts_every_number_of_integers) {
     enum { COUNT_MAX = 131, STRIDE = 50 };
     char command[32], wanted[COUNT_MAX * 16];
