@@ -95,8 +95,9 @@ static void judge_spreading(struct bzs_loop *loop, struct bzs_activity window) {
 }
 
 /**
- * Returns true if the load of one thread calls for more threads. Scripts on one key would only wait for each
- * other there, so half of their time is left out. A saturated thread with much other work still qualifies.
+ * Returns true if the load of one thread calls for more threads. Writes and scripts on one key would only
+ * wait for each other there, so half of their time is left out. A saturated thread with much other work still
+ * qualifies.
  */
 static bool needs_more_threads(struct bzs_activity window, uint64_t hot_key_ns) {
     window.busy_ns -= hot_key_ns / 2 < window.busy_ns ? hot_key_ns / 2 : window.busy_ns;

@@ -59,6 +59,7 @@ struct bzs_timing_batch {
     } run[BZS_TIMING_RUNS_MAX];
     const struct bzs_slice *first_argv; /**< of the first command; valid until the group is closed */
     size_t first_argc;
+    bool writes_one_key; /**< Every command writes the key in `first_argv[1]`, and uses no other key. */
 };
 
 /** One loop's account. */
@@ -118,6 +119,9 @@ static inline bool bzs_timing_batch_accepts(const struct bzs_timing_batch *batch
 static inline void bzs_timing_batch_add(struct bzs_timing_batch *batch, const struct bzs_call *call,
                                         size_t count) {
     struct bzs_run *run = &batch->run[batch->runs];
+    if (batch->runs == 0 || batch->writes_one_key)
+        batch->writes_one_key = (call->command->flags & BZS_WRITE) != 0 && call->command->has_one_key &&
+                                (batch->runs == 0 || bzs_slice_equals(call->argv[1], batch->first_argv[1]));
     if (batch->runs == 0) {
         batch->first_argv = call->argv;
         batch->first_argc = call->argc;
