@@ -75,12 +75,30 @@ static inline bool has_name(const struct bzd_place *place, struct bzd_slice name
     return last_byte_of(own) == last_byte_of(name) && bzd_slice_equal(own, name);
 }
 
+/**
+ * Compares like bzd_slice_compare(). A search among equal scores compares many names, and most of them differ
+ * in their first 16 bytes, so those are compared without a call.
+ */
+static inline int compare_names(struct bzd_slice a, struct bzd_slice b) {
+    const size_t size = a.size < b.size ? a.size : b.size;
+    if (size >= 8) {
+        const uint8_t *left = a.data, *right = b.data;
+        const size_t second_word = size < 16 ? size - 8 : 8; /* It may overlap the first word. */
+        const size_t at = bzd_load_u64(left) == bzd_load_u64(right) ? second_word : 0;
+        const uint64_t left_word = __builtin_bswap64(bzd_load_u64(left + at));
+        const uint64_t right_word = __builtin_bswap64(bzd_load_u64(right + at));
+        if (left_word != right_word)
+            return left_word < right_word ? -1 : 1;
+    }
+    return bzd_slice_compare(a, b);
+}
+
 static inline bool is_below(const struct bzd_bound *bound, struct bzd_slice item) {
-    return bound->bytes.size > 0 && bzd_slice_compare(member_of(item).name, bound->bytes) < 0;
+    return bound->bytes.size > 0 && compare_names(member_of(item).name, bound->bytes) < 0;
 }
 
 static inline bool is_at_most(const struct bzd_bound *bound, struct bzd_slice item) {
-    return bzd_slice_compare(member_of(item).name, bound->bytes) <= 0;
+    return compare_names(member_of(item).name, bound->bytes) <= 0;
 }
 
 /** Moves to where a member is or belongs. Returns false if that is after the last member. */
