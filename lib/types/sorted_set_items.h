@@ -77,7 +77,8 @@ static inline bool has_name(const struct bzd_place *place, struct bzd_slice name
 
 /**
  * Compares like bzd_slice_compare(). A search among equal scores compares many names, and most of them differ
- * in their first 16 bytes, so those are compared without a call.
+ * in their first 16 bytes, so those are compared without a call if both names have at least 8 bytes.
+ * Big-endian words have the same order as their bytes.
  */
 static inline int compare_names(struct bzd_slice a, struct bzd_slice b) {
     const size_t size = a.size < b.size ? a.size : b.size;

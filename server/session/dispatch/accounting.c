@@ -139,7 +139,7 @@ void bzs_account_close(const struct bzs_session *session) {
     if (batch->begin_ns >= session->worker->iteration_begin_ns) {
         bzs_counter_add(&session->worker->counters.command_ns, taken_ns);
         if (batch->writes_one_key)
-            bzs_hot_key_add(&session->worker->hot_key, batch->first_argv[1], taken_ns);
+            bzs_hot_key_add(&session->worker->hot_key, session->keyspace, batch->first_argv[1], taken_ns);
     }
     if (taken_ns >= (uint64_t)atomic_load_explicit(&telemetry->notable_ns, memory_order_relaxed))
         note_slow(session, batch, taken_ns, commands);

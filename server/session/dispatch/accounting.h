@@ -59,7 +59,8 @@ struct bzs_timing_batch {
     } run[BZS_TIMING_RUNS_MAX];
     const struct bzs_slice *first_argv; /**< of the first command; valid until the group is closed */
     size_t first_argc;
-    bool writes_one_key; /**< Every command writes the key in `first_argv[1]`, and uses no other key. */
+    /** All commands of the batch write only the key `first_argv[1]`, so their time counts for hot_key.h. */
+    bool writes_one_key;
 };
 
 /** One loop's account. */
@@ -114,20 +115,28 @@ static inline bool bzs_timing_batch_accepts(const struct bzs_timing_batch *batch
            call->argv[call->argc - 1].size < BZS_LARGE_SIZE && batch->runs < BZS_TIMING_RUNS_MAX;
 }
 
+/** Returns true if a call writes the key in its argument 1, and uses no other key. */
+static inline bool bzs_call_writes_one_key(const struct bzs_call *call) {
+    return (call->command->flags & BZS_WRITE) != 0 && call->command->has_one_key;
+}
+
 /** Adds commands that have run, of which this is the first. There is room: a full group takes nobody, so it
  * was closed before. */
 static inline void bzs_timing_batch_add(struct bzs_timing_batch *batch, const struct bzs_call *call,
                                         size_t count) {
     struct bzs_run *run = &batch->run[batch->runs];
-    if (batch->runs == 0 || batch->writes_one_key)
-        batch->writes_one_key = (call->command->flags & BZS_WRITE) != 0 && call->command->has_one_key &&
-                                (batch->runs == 0 || bzs_slice_equals(call->argv[1], batch->first_argv[1]));
     if (batch->runs == 0) {
         batch->first_argv = call->argv;
         batch->first_argc = call->argc;
-    } else if (run[-1].command == call->command) {
-        run[-1].count += count;
-        return;
+        batch->writes_one_key = bzs_call_writes_one_key(call);
+    } else {
+        if (batch->writes_one_key)
+            batch->writes_one_key =
+                bzs_call_writes_one_key(call) && bzs_slice_equals(call->argv[1], batch->first_argv[1]);
+        if (run[-1].command == call->command) {
+            run[-1].count += count;
+            return;
+        }
     }
     run->command = call->command;
     run->count = count;

@@ -117,7 +117,7 @@ static void note_hot_key(const struct bzs_execution *execution) {
     const struct bzs_call *call = execution->call;
     if ((call->command->traits & BZS_RUNS_SCRIPT) != 0 && call->argc > FIRST_KEY &&
         !bzs_slice_equals(call->argv[KEY_COUNT], bzs_slice_of("0")))
-        bzs_hot_key_add(&call->session->worker->hot_key, call->argv[FIRST_KEY],
+        bzs_hot_key_add(&call->session->worker->hot_key, call->session->keyspace, call->argv[FIRST_KEY],
                         (uint64_t)(execution->run.now_ns - execution->run.begin_ns));
 }
 

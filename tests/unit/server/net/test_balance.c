@@ -71,7 +71,7 @@ Test(balance, spreads_again_soon_if_the_commands_became_heavier_during_the_trial
 /** Serves one window in which scripts on these keys take 10 ms each, and returns true if it ends gathered. */
 static bool stays_gathered_with_scripts(unsigned load, const char *keys) {
     for (; *keys != '\0'; keys++)
-        bzs_hot_key_add(&loops->worker.hot_key, (struct bzs_slice){keys, 1}, 10000000);
+        bzs_hot_key_add(&loops->worker.hot_key, 0, (struct bzs_slice){keys, 1}, 10000000);
     (void)serve(1, (struct workload){load, 1000}, parallel);
     return loops->balance.gathers;
 }

@@ -46,6 +46,12 @@ Test(accounting, finds_no_hot_key_in_reads_because_they_run_in_parallel) {
     cr_assert_not(counts_as_hot(commands, 2, INT64_MIN));
 }
 
+Test(accounting, finds_no_hot_key_in_a_pipeline_that_mixes_reads_and_writes) {
+    const char *const commands[][3] = {{"SADD", "a", "1"}, {"SISMEMBER", "a", "1"}, {"SADD", "a", "2"}};
+    cr_assert_not(counts_as_hot(commands, 2, INT64_MIN));
+    cr_assert_not(counts_as_hot(commands + 1, 2, INT64_MIN));
+}
+
 Test(accounting, finds_no_hot_key_in_a_write_that_uses_several_keys) {
     const char *const commands[][3] = {{"SUNIONSTORE", "a", "b"}};
     cr_assert_not(counts_as_hot(commands, 1, INT64_MIN));
@@ -54,4 +60,24 @@ Test(accounting, finds_no_hot_key_in_a_write_that_uses_several_keys) {
 Test(accounting, finds_no_hot_key_in_a_write_that_ran_in_the_background) {
     const char *const commands[][3] = {{"SADD", "a", "1"}};
     cr_assert_not(counts_as_hot(commands, 1, INT64_MAX));
+}
+
+Test(accounting, distinguishes_keys_with_the_same_name_in_different_keyspaces) {
+    struct talk talk;
+    open_worker();
+    begin_talk(&talk);
+    worker.iteration_begin_ns = INT64_MIN;
+    bzs_account_begin(&talk.session);
+    worker.account->batch.begin_ns -= SECOND_NS;
+    ask(&talk, "SADD a 1");
+    const uint32_t first_hash = worker.hot_key.hash;
+
+    cr_assert_str_eq(ask(&talk, "SELECT 1"), "+OK\r\n");
+    worker.hot_key.lead_ns = 0;
+    worker.account->batch.begin_ns -= SECOND_NS;
+    ask(&talk, "SADD a 1");
+
+    cr_assert_neq(worker.hot_key.hash, first_hash);
+    end_talk(&talk);
+    close_worker();
 }
