@@ -4,8 +4,8 @@
 #include "types/compressed.h"
 
 /** Locks and finds. On OK the shard is locked until read_end(); otherwise nothing is. */
-static inline __attribute__((always_inline)) blitzdb_status
-read_begin(blitzdb *db, const void *key, size_t key_size, bool is_use, struct bzd_key_read *reading) {
+static blitzdb_status read_begin(blitzdb *db, const void *key, size_t key_size, bool is_use,
+                                 struct bzd_key_read *reading) {
     struct bzd_spot spot;
     struct bzd_slice bytes = bzd_slice_of(key, key_size);
     blitzdb_status status = bzd_read_lock(db, bytes, &spot);

@@ -2,6 +2,24 @@
 
 #include "base/alloc.h"
 
+static bool halves_equal(const uint8_t *a, const uint8_t *b) {
+    uint32_t left, right;
+    memcpy(&left, a, sizeof left);
+    memcpy(&right, b, sizeof right);
+    return left == right;
+}
+
+/* For up to 32 bytes, a few overlapping loads are faster than the masked vector loads of memcmp(). */
+bool bzd_bytes_equal(const uint8_t *a, const uint8_t *b, size_t size) {
+    if (size > 16 && size <= 32)
+        return bzd_words_equal(a, b, 16) && bzd_words_equal(a + size - 16, b + size - 16, 16);
+    if (size >= 8)
+        return memcmp(a, b, size) == 0;
+    if (size >= 4)
+        return halves_equal(a, b) && halves_equal(a + size - 4, b + size - 4);
+    return size == 0 || (a[0] == b[0] && a[size / 2] == b[size / 2] && a[size - 1] == b[size - 1]);
+}
+
 void bzd_buffer_init(struct bzd_buffer *buffer, const blitzdb_env *env) {
     *buffer = (struct bzd_buffer){.env = env};
 }

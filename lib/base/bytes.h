@@ -45,13 +45,16 @@ static inline bool bzd_words_equal(const uint8_t *a, const uint8_t *b, size_t si
     return ((words[0] ^ words[1]) | (words[2] ^ words[3])) == 0;
 }
 
+/** Returns true if two runs of bytes are the same. The pointers may be NULL if `size` is 0. */
+bool bzd_bytes_equal(const uint8_t *a, const uint8_t *b, size_t size);
+
 /** Keys are compared in every look-up; the usual short ones without a call. */
 static inline bool bzd_slice_equal(struct bzd_slice a, struct bzd_slice b) {
     if (a.size != b.size)
         return false;
     if (a.size - 8 <= 8)
         return bzd_words_equal((const uint8_t *)a.data, (const uint8_t *)b.data, a.size);
-    return a.size == 0 || memcmp(a.data, b.data, a.size) == 0;
+    return bzd_bytes_equal((const uint8_t *)a.data, (const uint8_t *)b.data, a.size);
 }
 
 /** Compares two byte strings as memcmp() does. A prefix sorts before the longer string. */

@@ -31,6 +31,19 @@ Test(slice, equality) {
     cr_assert_not(bzd_slice_equal(bzd_slice_of("a\0b", 3), bzd_slice_of("a\0c", 3)));
 }
 
+/* Each range of sizes is compared in its own way, and must see every byte of the slice and no other. */
+Test(slice, differs_in_any_byte) {
+    for (size_t size = 0; size <= 40; size++) {
+        for (size_t changed = 0; changed < size + 2; changed++) {
+            uint8_t left[42] = {0}, right[42] = {0};
+            right[changed] = 1;
+            const bool is_outside = changed == 0 || changed == size + 1;
+            cr_assert_eq(bzd_slice_equal(bzd_slice_of(left + 1, size), bzd_slice_of(right + 1, size)),
+                         is_outside, "byte %zu of %zu", changed, size);
+        }
+    }
+}
+
 /* A fresh buffer is empty and owns nothing. */
 Test(buffer, begins_empty) {
     struct bzd_buffer buffer;
