@@ -189,6 +189,31 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_find(blitzdb *db
                                                                      blitzdb_element_fn see, void *user);
 
 /**
+ * @brief Starts loading the memory that the next calls on some fields or members of one key will need.
+ *
+ * Use this hint before several calls that each read or write one element of a large hash, set or sorted set.
+ * Their cache misses then overlap. The hint changes no data, and does not count as a use of the key. Calls on
+ * several elements do the same by themselves.
+ *
+ * @param[in] db,key,key_size the handle and the key.
+ * @param[in] count,names the elements, which may be absent; only `data` and `size` are read. Those after the
+ * first 1,024 are ignored.
+ * @param[out] is_large_out 1 if the key holds a hash, set or sorted set that is large enough to gain from the
+ * hint, and otherwise 0; may be NULL.
+ * @retval BLITZDB_OK success, even if the key is absent or has another type.
+ * @retval BLITZDB_NO_MEMORY a compressed collection could not be decompressed.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * logarithmic in the length, for each name.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_prefetch(blitzdb *db, const void *key,
+                                                                         size_t key_size, size_t count,
+                                                                         const blitzdb_element names[],
+                                                                         int *is_large_out);
+
+/**
  * @brief Iterates over a collection with a cursor, like HSCAN, SSCAN and ZSCAN.
  *
  * Every field or member that exists from the first call to the last is returned exactly once. The cursor of a

@@ -127,6 +127,7 @@ static int sift_all(struct combining *job) {
     const bool scatters =
         job->options.limit != 0 && !wants_members(job) && value->type == &bzd_type_sorted_set;
     const uint64_t length = scatters ? SCATTERED_RUN : count + 1, runs = (count + length - 1) / length;
+    const bool prefetches = job->count > 1 && bzd_limit_allows_prefetch(job->options.limit);
     int answer = 0;
     /* Each pass takes the runs halfway between those of the earlier passes, so no large gap stays unvisited.
      */
@@ -134,7 +135,8 @@ static int sift_all(struct combining *job) {
         for (uint64_t i = gap - 1; i < runs && answer == 0; i += 2 * gap) {
             struct bzd_rank_range run = {.rank = i * length};
             run.count = count - run.rank < length ? count - run.rank : length;
-            answer = bzd_rank_range_show(value, &run, sift, job);
+            answer = prefetches ? bzd_rank_range_show_for(value, run, job->sources[1].value, sift, job)
+                                : bzd_rank_range_show(value, &run, sift, job);
         }
     }
     return answer;

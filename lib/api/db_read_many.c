@@ -2,6 +2,7 @@
 #include "api/db_read.h"
 #include "base/prefetch.h"
 #include "store/compression.h"
+#include "types/value_prefetch.h"
 
 /** Look-ups whose memory is loaded together: what they need fits the first-level cache. */
 enum { PROBES_MAX = 64 };
@@ -252,6 +253,15 @@ static __attribute__((cold)) void prefetch_compressed(const struct reading_many 
     }
 }
 
+/** Prefetches the collections of the keys from `begin` on, which are not shown. */
+static __attribute__((noinline)) void prefetch_collections(const struct reading_many *many, size_t begin) {
+    for (size_t i = begin; i < many->count; i++) {
+        const uint8_t *block = many->probes[i].block;
+        if (block != NULL && !bzd_entry_is_string(block))
+            bzd_value_prefetch_root(shard_of(many, i)->home, block);
+    }
+}
+
 /** Shows the first keys in their order. It may return NO_MEMORY. */
 static blitzdb_status show_many(struct reading_many *many, size_t count, blitzdb_view_fn view, void *user) {
     const bool tracks_use = atomic_load_explicit(&many->core->tracks_use, memory_order_relaxed);
@@ -299,6 +309,7 @@ blitzdb_status blitzdb_view_ahead(blitzdb *db, size_t count, size_t ahead, const
     if (status != BLITZDB_OK)
         return status;
     status = show_many(&many, count, view, user);
+    prefetch_collections(&many, count);
     read_many_end(&many);
     return status;
 }

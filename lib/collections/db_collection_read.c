@@ -2,6 +2,7 @@
 #include "collections/rank_range.h"
 #include "collections/reading.h"
 #include "types/type_sorted_set.h"
+#include "types/value_prefetch.h"
 
 const char *blitzdb_type_name(uint32_t type) {
     const struct bzd_type *known = bzd_type_at(type);
@@ -67,14 +68,34 @@ blitzdb_status blitzdb_collection_range(blitzdb *db, const void *key, size_t key
     return status;
 }
 
+static blitzdb_status check_names(const blitzdb_element names[], size_t count) {
+    blitzdb_status status = count > 0 && names == NULL ? BLITZDB_INVALID : BLITZDB_OK;
+    for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
+        status = bzd_check_bytes(names[i].data, names[i].size);
+    return status;
+}
+
+blitzdb_status blitzdb_collection_prefetch(blitzdb *db, const void *key, size_t key_size, size_t count,
+                                           const blitzdb_element names[], int *is_large_out) {
+    struct bzd_reading reading;
+    blitzdb_status status = check_names(names, count);
+    if (status == BLITZDB_OK)
+        status = bzd_reading_begin_any(&reading, db, bzd_slice_of(key, key_size), false);
+    if (status != BLITZDB_OK)
+        return status;
+    const bool is_large = bzd_value_prefetch_names(&reading.value, names, count);
+    bzd_reading_end(&reading);
+    if (is_large_out != NULL)
+        *is_large_out = is_large;
+    return BLITZDB_OK;
+}
+
 blitzdb_status blitzdb_collection_find(blitzdb *db, const void *key, size_t key_size, uint32_t type,
                                        size_t count, const blitzdb_element names[], blitzdb_element_fn see,
                                        void *user) {
     struct bzd_reading reading;
     struct bzd_found found;
-    blitzdb_status status = see == NULL || (count > 0 && names == NULL) ? BLITZDB_INVALID : BLITZDB_OK;
-    for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
-        status = bzd_check_bytes(names[i].data, names[i].size);
+    blitzdb_status status = see == NULL ? BLITZDB_INVALID : check_names(names, count);
     if (status == BLITZDB_OK)
         status = bzd_reading_begin(&reading, db, bzd_slice_of(key, key_size), type);
     if (status != BLITZDB_OK)
@@ -83,6 +104,8 @@ blitzdb_status blitzdb_collection_find(blitzdb *db, const void *key, size_t key_
         status = BLITZDB_WRONG_TYPE;
     if (count > 1 || db->scope != NULL)
         bzd_reading_expect(&reading, count);
+    if (count >= BZD_PREFETCH_NAMES_MIN)
+        (void)bzd_value_prefetch_names(&reading.value, names, count);
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
         const struct bzd_slice name = bzd_element_name(&names[i]);
         if (see(user, reading.value.type == &bzd_type_sorted_set

@@ -1,5 +1,6 @@
 #include "collections/request.h"
 
+#include "types/value_prefetch.h"
 #include "write/admit.h"
 #include "write/evict.h"
 
@@ -27,6 +28,8 @@ static blitzdb_status check(const struct bzd_request *request, const blitzdb *db
 static inline blitzdb_status run(const struct bzd_request *request, struct bzd_editing *editing,
                                  struct bzd_subject subject) {
     blitzdb_status status = bzd_editing_begin(editing, subject, request->type);
+    if (status == BLITZDB_OK && request->count >= BZD_PREFETCH_NAMES_MIN)
+        (void)bzd_value_prefetch_names(&editing->value, request->elements, request->count);
     return bzd_editing_end(editing, status == BLITZDB_OK ? request->run(editing, request) : status);
 }
 

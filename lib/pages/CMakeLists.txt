@@ -15,5 +15,6 @@ target_sources(
             tree_common.c
             tree_defrag.c
             tree_load.c
+            tree_prefetch.c
             tree_statistics.c
             tree_unshare.c)

@@ -165,6 +165,28 @@ static inline struct bzd_child *bzd_node_children(const struct bzd_node *node) {
     return (void *)(bzd_node_counts(node) + node->capacity);
 }
 
+/** Counts the keys below `key` among the three that follow `keys[0]` at intervals of `step`. */
+static inline size_t bzd_count_below(const uint64_t *keys, size_t step, uint64_t key) {
+    return (size_t)(keys[step] < key) + (keys[2 * step] < key) + (keys[3 * step] < key);
+}
+
+/**
+ * Returns the last child whose key is below `key`, or the first child if there is none. The search has no
+ * branch that depends on a key or on the number of children, and most of its loads can overlap.
+ */
+static inline unsigned bzd_node_last_below(const struct bzd_node *node, uint64_t key) {
+    _Static_assert(BZD_NODE_CHILDREN == 32, "The search covers four groups of eight keys.");
+    size_t slot = 0;
+    if (node->capacity == 32)
+        slot = 8 * bzd_count_below(node->keys, 8, key);
+    else if (node->capacity == 16)
+        slot = 8 * (size_t)(node->keys[8] < key);
+    const uint64_t *group = node->keys + slot;
+    if (node->capacity > 4)
+        slot += (group[4] < key) + bzd_count_below(group + 4, 1, key);
+    return (unsigned)(slot + bzd_count_below(group, 1, key));
+}
+
 static inline bool bzd_page_is_compact(const struct bzd_page *page) {
     return (page->head.flags & BZD_IS_COMPACT) != 0;
 }

@@ -159,31 +159,9 @@ bool bzd_place_at_bookmark(struct bzd_place *place, const struct bzd_tree *tree,
     return true;
 }
 
-/** Counts the keys below `key` among the three that follow `keys[0]` at intervals of `step`. */
-static inline size_t count_below(const uint64_t *keys, size_t step, uint64_t key) {
-    return (size_t)(keys[step] < key) + (keys[2 * step] < key) + (keys[3 * step] < key);
-}
-
-/**
- * Returns the last child whose key is below `key`, or the first child if there is none. The search has no
- * branch that depends on a key or on the number of children, and most of its loads can overlap.
- */
-static inline unsigned last_below(const struct bzd_node *node, uint64_t key) {
-    _Static_assert(BZD_NODE_CHILDREN == 32, "The search covers four groups of eight keys.");
-    size_t slot = 0;
-    if (node->capacity == 32)
-        slot = 8 * count_below(node->keys, 8, key);
-    else if (node->capacity == 16)
-        slot = 8 * (size_t)(node->keys[8] < key);
-    const uint64_t *group = node->keys + slot;
-    if (node->capacity > 4)
-        slot += (group[4] < key) + count_below(group + 4, 1, key);
-    return (unsigned)(slot + count_below(group, 1, key));
-}
-
 void bzd_place_at_hash(struct bzd_place *place, const struct bzd_tree *tree, uint32_t hash) {
     for (struct bzd_node *node = enter_root(place, tree); node != NULL;)
-        node = enter_child(place, node, last_below(node, (uint64_t)hash + 1));
+        node = enter_child(place, node, bzd_node_last_below(node, (uint64_t)hash + 1));
 }
 
 __attribute__((cold)) bool bzd_place_at_due(struct bzd_place *place, const struct bzd_tree *tree,
@@ -215,7 +193,7 @@ static inline unsigned search_children(const struct bzd_heap *heap, const struct
 /** Returns the last child whose first item is before a bound, or else the first child. */
 static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *node,
                             const struct bzd_bound *bound) {
-    unsigned low = last_below(node, bound->key);
+    unsigned low = bzd_node_last_below(node, bound->key);
     unsigned high = low;
     /* The key is tested first, because that branch is predictable. Reading one key too many is safe, because
      * the references follow the keys. */

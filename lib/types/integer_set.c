@@ -1,5 +1,7 @@
 #include "types/integer_set.h"
 
+#include "pages/tree_prefetch.h"
+
 /** Merges an intset into the array, which stays sorted if it was. The comparisons need no branches. */
 static void merge(struct bzd_integer_set *set, const struct bzd_page *page) {
     /* The old numbers move up far enough that the output cannot overtake them. */
@@ -73,6 +75,16 @@ static bool has_integer(const struct bzd_tree *tree, int64_t number) {
     return bzd_place_match_name(&place, hash, item.size, item);
 }
 
+/** Prefetches the first group of `count` integers in a large set. */
+static void prefetch_integers(const struct bzd_tree *tree, const int64_t *numbers, size_t count) {
+    struct bzd_descent descents[BZD_PREFETCH_GROUP_MAX];
+    uint8_t scratch[BZD_INTEGER_ITEM_MAX];
+    size_t i = 0;
+    for (; i < count && i < BZD_PREFETCH_GROUP_MAX; i++)
+        descents[i].key = bzd_heap_hash(tree->home.heap, bzd_item_of_integer(numbers[i], scratch));
+    bzd_tree_prefetch_hashes(tree, descents, i);
+}
+
 void bzd_integer_set_filter(struct bzd_integer_set *set, const struct bzd_tree *other, bool keeps_common,
                             uint64_t limit) {
     enum { STEPS_FOR_SEARCH = 8 };
@@ -91,9 +103,13 @@ void bzd_integer_set_filter(struct bzd_integer_set *set, const struct bzd_tree *
             there += number >= other_number;
         }
     }
-    for (; here < count && kept < kept_max; here++)
+    const bool prefetches = bzd_limit_allows_prefetch(limit) && bzd_tree_is_worth_prefetching(other);
+    for (; here < count && kept < kept_max; here++) {
+        if (prefetches && here % BZD_PREFETCH_GROUP_MAX == 0)
+            prefetch_integers(other, numbers + here, count - here);
         if (has_integer(other, numbers[here]) == keeps_common)
             numbers[kept++] = numbers[here];
+    }
     set->count = kept;
 }
 

@@ -148,6 +148,14 @@ bool bzd_name_index_find(const struct bzd_tree *trees, struct bzd_slice name, bo
     return false;
 }
 
+bool bzd_name_index_guess_key(const struct bzd_page *page, uint32_t hash, uint64_t *key_out) {
+    struct bzd_place place = {.page = page};
+    if (!match_hash(&place, 0, hash))
+        return false;
+    *key_out = key_of_bits(score_bits_of(index_item(&place)));
+    return true;
+}
+
 /** The members after `previous`, up to and including `last`. */
 struct member_range {
     struct member previous, last;
@@ -187,11 +195,11 @@ void bzd_name_index_follow(const struct bzd_tree *trees, struct bzd_slice item, 
 
 /* -- Changing ---------------------------------------------------------------------------------------- */
 
-blitzdb_status bzd_name_index_put(struct bzd_tree *trees, struct member member,
+blitzdb_status bzd_name_index_put(struct bzd_tree *trees, const struct member *member,
                                   struct bzd_index_item_format format, struct bzd_found *found) {
     uint8_t front[FRONT_MAX];
     struct bzd_item item;
-    encode_item(member, found->hash, format.kind, front, &item);
+    encode_item(*member, found->hash, format.kind, front, &item);
     if (item.parts[0].size < format.size_min)
         item.parts[0].size = format.size_min;
     if (found->is_there)
@@ -216,7 +224,7 @@ blitzdb_status bzd_name_index_prepare_insert(struct bzd_tree *trees, const struc
         bzd_name_index_format(&found).kind != BZD_NAME_ABSENT)
         return BLITZDB_OK;
     const blitzdb_status status =
-        bzd_name_index_put(trees, next, (struct bzd_index_item_format){.kind = BZD_NAME_COPY}, &found);
+        bzd_name_index_put(trees, &next, (struct bzd_index_item_format){.kind = BZD_NAME_COPY}, &found);
     if (index_place != NULL) { /* A replacement may move blocks, but every item keeps its path. */
         struct bzd_bookmark bookmark;
         bzd_place_bookmark(index_place, &bookmark);
@@ -290,7 +298,7 @@ void bzd_name_index_build(struct bzd_tree *trees) {
         if (format.kind == BZD_NAME_ABSENT && previous_member(&place).bits == member.bits)
             format.kind = BZD_NAME_COPY;
         (void)enter_page(trees, member.name, &found);
-        status = bzd_name_index_put(trees, member, format, &found);
+        status = bzd_name_index_put(trees, &member, format, &found);
         if (status == BLITZDB_OK && !bzd_place_step(&place, false))
             return;
     }

@@ -50,6 +50,11 @@ bool bzd_name_index_find(const struct bzd_tree *trees, struct bzd_slice name, bo
  */
 bool bzd_name_index_find_item(const struct bzd_tree *trees, const struct bzd_place *member_place,
                               struct bzd_found *out);
+/**
+ * Finds the first item with a hash in a page of the index, without comparing names, and stores the key that
+ * its member has in the ordered tree. Returns false if no item has that hash.
+ */
+bool bzd_name_index_guess_key(const struct bzd_page *page, uint32_t hash, uint64_t *key_out);
 /** Implements `follow` of the type (type.h). */
 void bzd_name_index_follow(const struct bzd_tree *trees, struct bzd_slice item, blitzdb_element *member_out);
 /** Returns the format of an item that has just been found. */
@@ -67,7 +72,7 @@ blitzdb_status bzd_name_index_prepare_insert(struct bzd_tree *trees, const struc
  * Writes a member's item where the search for it has ended. With ::BZD_NAME_ADDRESS, the name must point into
  * the member's blob. It may return NO_MEMORY.
  */
-blitzdb_status bzd_name_index_put(struct bzd_tree *trees, struct member member,
+blitzdb_status bzd_name_index_put(struct bzd_tree *trees, const struct member *member,
                                   struct bzd_index_item_format format, struct bzd_found *found);
 /** Implements `blob_moved` of the ordered tree's shape (pages/place.h). */
 void bzd_name_index_blob_moved(const struct bzd_tree *trees, uintptr_t old_address, struct bzd_slice item);

@@ -161,7 +161,7 @@ static blitzdb_status index_inserted(struct bzd_tree *trees, const struct bzd_pl
                                      struct bzd_found *found) {
     if (format.kind == BZD_NAME_ADDRESS)
         member = member_of(bzd_place_item(place));
-    const blitzdb_status status = bzd_name_index_put(trees, member, format, found);
+    const blitzdb_status status = bzd_name_index_put(trees, &member, format, found);
     if (status != BLITZDB_OK)
         (void)take_back(trees, member, &(struct bzd_found){0});
     return status;
@@ -184,8 +184,9 @@ static struct bzd_index_item_format kept_format(const struct bzd_found *found, b
  * can fail. With `old_item_out`, the old item and its blob stay, and the index item does not shrink, so that
  * the change can be undone without memory.
  */
-static blitzdb_status put(struct bzd_tree *trees, struct member member, struct bzd_found *found,
+static blitzdb_status put(struct bzd_tree *trees, const blitzdb_element *element, struct bzd_found *found,
                           struct bzd_bookmark *old_item_out) {
+    const struct member member = member_of_element(element);
     uint8_t front[1 + 8];
     struct bzd_item item;
     make_item(member, front, &item);
@@ -206,7 +207,7 @@ static blitzdb_status put(struct bzd_tree *trees, struct member member, struct b
     item.needs_blob = format.kind == BZD_NAME_ADDRESS;
     front[0] |= format.kind == BZD_NAME_COPY ? NAME_IS_INDEXED : 0;
     if (found->is_there && old_item_out == NULL && stays_in_page(old, &place, &item)) {
-        if (has_index && bzd_name_index_put(trees, member, format, found) != BLITZDB_OK)
+        if (has_index && bzd_name_index_put(trees, &member, format, found) != BLITZDB_OK)
             return BLITZDB_NO_MEMORY;
         bzd_tree_move_in_page(&trees[MEMBERS], old, place.index, item.parts[0]);
         return BLITZDB_OK;
@@ -231,7 +232,7 @@ blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb
     change_out->name = format.kind == BZD_NAME_ADDRESS ? bzd_element_name(&found->it.element) : member.name;
     change_out->old_bits = bits_of(found->it.element.score);
     change_out->new_bits = member.bits;
-    return put(trees, member, found, &change_out->old_item);
+    return put(trees, element, found, &change_out->old_item);
 }
 
 bool bzd_sorted_set_has_item(const struct bzd_tree *trees, const blitzdb_element *element) {
@@ -249,7 +250,7 @@ void bzd_sorted_set_end_change(struct bzd_tree *trees, const struct bzd_score_ch
     /* This cannot fail, because the index item does not grow and is no longer shared. */
     else if (take_back(trees, member, &found))
         (void)bzd_name_index_put(
-            trees, old, (struct bzd_index_item_format){change->old_name_kind, change->old_size_min}, &found);
+            trees, &old, (struct bzd_index_item_format){change->old_name_kind, change->old_size_min}, &found);
 }
 
 static blitzdb_status take_out(struct bzd_tree *trees, struct bzd_found *found) {
@@ -303,10 +304,9 @@ static blitzdb_status apply(struct bzd_tree *trees, const struct bzd_edit *edit,
         return cut(trees, edit->rank, edit->count);
     if (edit->kind == BZD_EDIT_REMOVE)
         return take_out(trees, found);
-    struct member member = member_of_element(&edit->element);
-    if (found->is_there && member.bits == bits_of(found->it.element.score))
+    if (found->is_there && bits_of(edit->element.score) == bits_of(found->it.element.score))
         return BLITZDB_OK;
-    const blitzdb_status status = put(trees, member, found, NULL);
+    const blitzdb_status status = put(trees, &edit->element, found, NULL);
     if (!found->is_there)
         index_if_large(trees);
     return status;

@@ -75,6 +75,7 @@ static blitzdb_status read_elements(blitzdb *db, unsigned *seen) {
     status = status == BLITZDB_OK ? blitzdb_sorted_set_score(db, "z0", 2, "1", 1, &score) : status;
     status = status == BLITZDB_OK ? blitzdb_sorted_set_rank(db, "z0", 2, "1", 1, 0, &number, NULL) : status;
     status = status == BLITZDB_OK ? blitzdb_collection_length(db, "l0", 2, 0, &number) : status;
+    status = status == BLITZDB_OK ? blitzdb_collection_prefetch(db, "h0", 2, 1, &name, NULL) : status;
     if (status == BLITZDB_OK)
         status = blitzdb_collection_find(db, "h0", 2, 0, 1, &name, count_element, seen);
     if (status == BLITZDB_OK)

@@ -96,6 +96,8 @@ blitzdb_add_unit_test(lib/collections/get_and_change -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/many_in_transaction -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/interpolation -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/integer_set -Wl,--wrap=bzd_arena_alloc)
+blitzdb_add_unit_test(lib/collections/prefetch -Wl,--wrap=bzd_page_body,--wrap=bzd_page_prefetch
+                      -Wl,--wrap=bzd_block_prefetch,--wrap=bzd_tree_prefetch_hashes)
 blitzdb_add_unit_test(lib/collections/small_writes -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/collection_order)
 blitzdb_add_unit_test(lib/collections/collection_moves -Wl,--wrap=bzd_arena_alloc)

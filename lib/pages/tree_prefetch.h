@@ -1,0 +1,46 @@
+/**
+ * @file
+ * @brief Prefetches what several searches of a tree will read, so that their cache misses overlap.
+ *
+ * A single search waits for each block before it knows the address of the next one. These functions move a
+ * group of searches down one level at a time instead. They change nothing, and the searches follow as usual.
+ */
+#ifndef BZD_TREE_PREFETCH_H
+#define BZD_TREE_PREFETCH_H
+
+#include "pages/place.h"
+
+enum { BZD_PREFETCH_GROUP_MAX = 32 }; /**< the searches whose cache misses overlap */
+
+/**
+ * Returns true if searches that end after `limit` results, or never if that is 0, will use a whole group.
+ */
+static inline bool bzd_limit_allows_prefetch(uint64_t limit) {
+    return limit == 0 || limit >= BZD_PREFETCH_GROUP_MAX;
+}
+
+/** One search of a group. */
+struct bzd_descent {
+    uint64_t key;      /**< the hash, or the key in an ordered tree */
+    const void *block; /**< the node or page that the search has reached */
+};
+
+/** Prefetches the beginning of a block. That covers the tags and sizes of a page, or the keys of a node. */
+void bzd_block_prefetch(const void *block);
+
+/**
+ * Moves each search to the last page whose lowest key does not exceed the search's key, and prefetches the
+ * beginning of that page. The tree must not be empty.
+ */
+void bzd_tree_descend(const struct bzd_tree *tree, struct bzd_descent *descents, size_t count);
+
+/**
+ * Returns true for a hashed tree that is unlikely to be in the cache. In a smaller tree, prefetching would
+ * only do each search twice.
+ */
+bool bzd_tree_is_worth_prefetching(const struct bzd_tree *tree);
+
+/** Works like bzd_tree_descend() in such a tree, and also prefetches the items whose tags match. */
+void bzd_tree_prefetch_hashes(const struct bzd_tree *tree, struct bzd_descent *descents, size_t count);
+
+#endif
