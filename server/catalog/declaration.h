@@ -270,6 +270,11 @@ struct bzs_command {
     unsigned categories;
     /** Argument 1 is the only key that the command reads or writes. This is derived from the other fields. */
     bool has_one_key;
+    /**
+     * The index of an argument that names a field or member of the key in argument 1, or -1 for the last
+     * argument. It is 0 if there is none. Pipelines prefetch this element.
+     */
+    int16_t element_argument;
     struct bzs_key_spec keys[BZS_KEY_SPECS_MAX];
     const struct bzs_command *subcommands; /**< A table that ends with a nameless row, or NULL. */
     enum bzs_channel_arguments channels;

@@ -6,6 +6,7 @@
 #include "net/tunnel_follower.h"
 #include "session/background.h"
 #include "session/dispatch/accounting.h"
+#include "session/dispatch/element_prefetch.h"
 #include "session/dispatch/get_run.h"
 #include "session/dispatch/run.h"
 #include "session/dispatch/sentinel_port.h"
@@ -43,6 +44,8 @@ static size_t run_batch(struct bzs_connection *connection, struct bzs_resp_batch
     batch->count = 0;
     if (session->authenticated && connection->parser.missing == 0) /* No partly parsed command is pending. */
         bzs_resp_batch_read(batch, data, size, (size_t)session->worker->server->config->bulk_size_max);
+    if (batch->count >= BZS_PREFETCHED_ELEMENTS_MIN && !session->has_tunnel)
+        bzs_prefetch_elements(session, batch);
     for (size_t i = 0; i < batch->count && !bzs_session_is_over(session) && session->authenticated &&
                        !must_yield(connection, *commands);) {
         size_t ran = batch->count > 1 && !session->has_tunnel ? bzs_get_run(session, batch, i) : 0;

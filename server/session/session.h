@@ -85,12 +85,13 @@ struct bzs_session {
     int fd;             /**< the socket that CLIENT LIST shows, or -1 */
     uint8_t durability; /**< ::bzs_durability */
     uint8_t
-        run_shortfall;  /**< by how much the next run of GETs is shorter than a batch (dispatch/get_run.h) */
-    bool holds_replies; /**< writes are answered after their sync */
-    bool authenticated; /**< set by bzs_session_set_authenticated() */
-    bool in_exec;       /**< a transaction or script is running, so no command may suspend */
-    bool wrote;         /**< a write command ran in this iteration */
-    bool must_hold;     /**< the reply to such a write must wait for its sync */
+        run_shortfall; /**< by how much the next run of GETs is shorter than a batch (dispatch/get_run.h) */
+    uint8_t prefetch_pause;   /**< the batches whose elements will not be prefetched (element_prefetch.h) */
+    bool holds_replies;       /**< writes are answered after their sync */
+    bool authenticated;       /**< set by bzs_session_set_authenticated() */
+    bool in_exec;             /**< a transaction or script is running, so no command may suspend */
+    bool wrote;               /**< a write command ran in this iteration */
+    bool must_hold;           /**< the reply to such a write must wait for its sync */
     bool close_when_sent;     /**< run nothing more, and close once the output has been sent */
     bool close_now;           /**< close at once and drop the output */
     bool accepts_lag : 1;     /**< READONLY was called, so a follower may answer reads */

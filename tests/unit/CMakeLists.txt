@@ -238,6 +238,7 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/net/many_blocked blitzdb_server_core
                           -Wl,--wrap=bzs_stream_is_ready,--wrap=bzs_stream_waits_are_equal,--wrap=bzs_session_poll)
     target_compile_definitions(test_many_blocked PRIVATE BZS_HAS_LUA=$<BOOL:${BLITZDB_HAS_LUA}>)
+    blitzdb_add_unit_test(server/net/element_prefetch blitzdb_server_core -Wl,--wrap=blitzdb_collection_prefetch)
     blitzdb_add_unit_test(server/net/get_runs blitzdb_server_core -Wl,--wrap=blitzdb_view_ahead)
     blitzdb_add_unit_test(server/net/tunnel blitzdb_server_core)
     blitzdb_add_unit_test(server/net/ring blitzdb_server_core)

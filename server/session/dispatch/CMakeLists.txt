@@ -16,4 +16,5 @@ target_sources(
             offload.c
             modes.c
             run.c
+            element_prefetch.c
             get_run.c)
