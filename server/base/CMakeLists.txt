@@ -7,6 +7,7 @@ add_library(
     import_marks.c
     input.c
     integer_sort.c
+    cycle_clock.c
     deadlines.c
     decimal.c
     floating.c

@@ -51,7 +51,7 @@ static void begin_batch(const struct bzs_session *session, int64_t now_ns) {
     batch->quick_trait = one_by_one ? 0 : BZS_QUICK;
     batch->runs = 0;
     follow_reset(account, atomic_load_explicit(&telemetry->generation, memory_order_acquire));
-    bzs_worker_move_time(session->worker, now_ns);
+    bzs_worker_move_time(session->worker);
 }
 
 /** The histogram of a command, made when it is needed first; NULL if memory ran out. */
@@ -112,7 +112,7 @@ static size_t count_commands(const struct bzs_timing_batch *batch) {
 }
 
 void bzs_account_begin(struct bzs_session *session) {
-    begin_batch(session, bzs_clock_ns(CLOCK_MONOTONIC));
+    begin_batch(session, bzs_cycle_clock_read_exactly(&session->worker->clock));
 }
 
 void bzs_account_close(const struct bzs_session *session) {
@@ -121,7 +121,7 @@ void bzs_account_close(const struct bzs_session *session) {
     struct bzs_timing_batch *batch = &account->batch;
     if (batch->runs == 0)
         return;
-    int64_t now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    int64_t now_ns = bzs_cycle_clock_read(&session->worker->clock);
     uint64_t taken_ns = (uint64_t)(now_ns - batch->begin_ns);
     uint64_t rest_ns = taken_ns;
     size_t commands = count_commands(batch);
@@ -162,6 +162,27 @@ static void log_slow(struct bzs_server *server, const struct bzs_action *action)
     bzs_slowlog_add(&server->telemetry->slowlog, &slow, (size_t)atomic_load(&server->telemetry->slow_max));
 }
 
+/**
+ * Returns the row of a command, and adds an empty one if there is none. Returns NULL if memory has run out.
+ * The caller then adds to the row, because copying a row that has just been written would stall the
+ * processor.
+ */
+static struct tally_row *row_of(struct bzs_reply *tally, const struct bzs_command *command) {
+    static const struct tally_row empty_row;
+    size_t at = 0;
+    for (; at < tally->size; at += sizeof(struct tally_row)) {
+        struct tally_row *row = (void *)(tally->data + at);
+        if (row->command == command)
+            return row;
+    }
+    bzs_reply_raw(tally, &empty_row, sizeof(empty_row));
+    if (tally->size == at)
+        return NULL;
+    struct tally_row *row = (void *)(tally->data + at);
+    row->command = command;
+    return row;
+}
+
 void bzs_account_tally(struct bzs_reply *tally, const struct bzs_call *call,
                        const struct bzs_command_sum *sum) {
     int64_t slow_us = atomic_load_explicit(&call->server->telemetry->slow_us, memory_order_relaxed);
@@ -172,18 +193,13 @@ void bzs_account_tally(struct bzs_reply *tally, const struct bzs_call *call,
                                                      call->argv,
                                                      call->argc,
                                                      .is_diagnostic = true});
-    for (size_t at = 0; at < tally->size; at += sizeof(struct tally_row)) {
-        struct tally_row *row = (void *)(tally->data + at);
-        if (row->command != call->command)
-            continue;
-        row->sum.calls += sum->calls;
-        row->sum.nanoseconds += sum->nanoseconds;
-        row->sum.rejected += sum->rejected;
-        row->sum.failed += sum->failed;
+    struct tally_row *row = call->command != NULL ? row_of(tally, call->command) : NULL;
+    if (row == NULL)
         return;
-    }
-    if (call->command != NULL) /* If memory runs out, the call is not counted. */
-        bzs_reply_raw(tally, &(struct tally_row){call->command, *sum}, sizeof(struct tally_row));
+    row->sum.calls += sum->calls;
+    row->sum.nanoseconds += sum->nanoseconds;
+    row->sum.rejected += sum->rejected;
+    row->sum.failed += sum->failed;
 }
 
 void bzs_account_book_tally(const struct bzs_session *session, const struct bzs_reply *tally) {

@@ -257,7 +257,7 @@ void bzs_execution_run_command(struct bzs_execution *execution, struct bzs_call 
     int64_t begin_ns = execution->run.now_ns;
     if (is_prepared)
         handle(execution, call);
-    execution->run.now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    execution->run.now_ns = bzs_cycle_clock_read(bzs_execution_clock(execution));
     struct bzs_command_sum sum = {.calls = 1, .nanoseconds = (uint64_t)(execution->run.now_ns - begin_ns)};
     sum.failed = call->reply->errors != errors && note_error(execution, call, output);
     bzs_account_tally(&execution->buffers->tally, call, &sum);

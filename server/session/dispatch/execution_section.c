@@ -79,9 +79,9 @@ bool bzs_execution_begin_section(struct bzs_execution *execution, struct bzs_sco
     bzs_deferred_capture(NULL);
     blitzdb_status status = execution->borrowed == NULL ? begin_section(execution, scope, flags) : BLITZDB_OK;
     bzs_deferred_capture(&execution->run.actions);
-    run->begin_ns = run->now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    run->begin_ns = run->now_ns = bzs_cycle_clock_read(&worker->clock);
     run->due_ns = run->begin_ns + UNMETERED_NS;
-    bzs_worker_move_time(worker, run->now_ns);
+    bzs_worker_move_time(worker);
     execution->worker.now_ms = worker->now_ms;
     execution->worker.tick_ms = worker->tick_ms;
     if (status != BLITZDB_OK)
@@ -139,7 +139,7 @@ static void begin_slice(struct bzs_execution *execution) {
     struct bzs_execution_run *run = &execution->run;
     const int64_t slice_ns = SLICE_NS + PAUSE_SHARE * run->pausing_ns;
     const bool is_metered = !run->is_paused && run->pausing_ns > SLICE_NS;
-    run->now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    run->now_ns = bzs_cycle_clock_read_exactly(bzs_execution_clock(execution));
     run->due_ns = run->now_ns + slice_ns;
     run->due_cpu_ns = is_metered ? bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID) + slice_ns : 0;
 }
@@ -194,7 +194,7 @@ enum bzs_script_action bzs_execution_yield_if_long(struct bzs_execution *executi
 }
 
 enum bzs_script_action bzs_execution_tick(struct bzs_execution *execution) {
-    execution->run.now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    execution->run.now_ns = bzs_cycle_clock_read_exactly(bzs_execution_clock(execution));
     return bzs_execution_yield_if_due(execution);
 }
 

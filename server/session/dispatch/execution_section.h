@@ -95,6 +95,11 @@ struct bzs_execution {
     } script;
 };
 
+/** Returns the clock of the thread that runs the execution. */
+static inline struct bzs_cycle_clock *bzs_execution_clock(const struct bzs_execution *execution) {
+    return &execution->call->session->worker->clock;
+}
+
 static inline enum bzs_script_action bzs_execution_action(const struct bzs_execution *execution) {
     if (execution->run.outcome == BZS_RUN_VALID && !execution->script.is_aborted)
         return BZS_SCRIPT_CONTINUE;

@@ -55,12 +55,13 @@ void bzs_worker_deinit(struct bzs_worker *worker) {
  */
 void bzs_worker_read_clocks(struct bzs_worker *worker) {
     int64_t unix_ns = bzs_clock_ns(CLOCK_REALTIME);
-    int64_t now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    (void)bzs_cycle_clock_read_exactly(&worker->clock);
+    const int64_t now_ns = worker->clock.exact_ns;
     worker->iteration_begin_ns = now_ns;
     worker->unix_offset_ns = unix_ns - now_ns;
     if (worker->server->raft_status != NULL)
         worker->lease_offset_ms = (bzs_clock_ns(BZS_LEASE_CLOCK) - now_ns) / 1000000;
-    bzs_worker_move_time(worker, now_ns);
+    bzs_worker_move_time(worker);
 }
 
 void bzs_worker_enter(struct bzs_worker *worker) {

@@ -18,6 +18,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/cycle_clock.h"
 #include "base/link.h"
 #include "base/map.h"
 #include "protocol/reply.h"
@@ -101,15 +102,16 @@ struct bzs_worker {
     bool loading; /**< The worker still uses the placeholder, so most commands are refused. */
     /** The code that runs the worker sets the time, as in a replay or a script. */
     bool has_fixed_time;
-    int64_t now_ms;             /**< the Unix time at which the last batch of commands began */
-    int64_t tick_ms;            /**< the same moment on the monotonic clock, for timeouts */
-    int64_t iteration_begin_ns; /**< when bzs_worker_read_clocks() last read the monotonic clock */
-    int64_t unix_offset_ns;     /**< Unix time minus monotonic time */
-    int64_t lease_offset_ms;    /**< In a group, ::BZS_LEASE_CLOCK is this far ahead of `tick_ms`. */
-    int64_t replay_ms;          /**< the Unix time at which a replay began, or 0 */
-    uint64_t replay_clamps;     /**< the expiry times that the replay has lowered to the limit */
-    struct bzs_link waiting;    /**< the suspended sessions that have no other queue (net/suspended.h) */
-    int64_t wait_until_ms;      /**< No wait, other than for keys, times out before this time. */
+    struct bzs_cycle_clock clock; /**< It times the commands. */
+    int64_t now_ms;               /**< the Unix time at which the last batch of commands began */
+    int64_t tick_ms;              /**< the same moment on the monotonic clock, for timeouts */
+    int64_t iteration_begin_ns;   /**< when bzs_worker_read_clocks() last read the monotonic clock */
+    int64_t unix_offset_ns;       /**< Unix time minus monotonic time */
+    int64_t lease_offset_ms;      /**< In a group, ::BZS_LEASE_CLOCK is this far ahead of `tick_ms`. */
+    int64_t replay_ms;            /**< the Unix time at which a replay began, or 0 */
+    uint64_t replay_clamps;       /**< the expiry times that the replay has lowered to the limit */
+    struct bzs_link waiting;      /**< the suspended sessions that have no other queue (net/suspended.h) */
+    int64_t wait_until_ms;        /**< No wait, other than for keys, times out before this time. */
     /** The size of the current input buffer if a background command may take it over, or 0. */
     size_t input_size;
     /** The large arguments of the running command, which a transaction may take over, or NULL. */
@@ -155,8 +157,9 @@ void bzs_worker_deinit(struct bzs_worker *worker);
 /** Reads the clocks. It is called at the start of an event loop iteration. */
 void bzs_worker_read_clocks(struct bzs_worker *worker);
 
-/** Advances the worker's time to a reading of CLOCK_MONOTONIC in nanoseconds. */
-static inline void bzs_worker_move_time(struct bzs_worker *worker, int64_t now_ns) {
+/** Advances the worker's time to the last exact reading of its `clock`. */
+static inline void bzs_worker_move_time(struct bzs_worker *worker) {
+    const int64_t now_ns = worker->clock.exact_ns;
     if (worker->has_fixed_time)
         return;
     worker->tick_ms = now_ns / 1000000;
