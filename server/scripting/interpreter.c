@@ -37,6 +37,23 @@ static void update_hook_interval(struct bzs_interpreter *interpreter) {
         lua_sethook(interpreter->lua, on_count, LUA_MASKCOUNT, count);
 }
 
+/**
+ * Sets the garbage collector's pause, which is the heap size at which a collection begins, in percent of the
+ * live data. By default the heap doubles. The compiled scripts of a job queue take a few hundred kilobytes,
+ * so that much garbage would pass through the processor's cache before any memory is reused. A heap of that
+ * size is therefore collected sooner, unless the running script builds up data that would be marked each
+ * time.
+ */
+static void update_collector_pause(struct bzs_interpreter *interpreter) {
+    enum { DEFAULT_PAUSE = 200, SHORT_PAUSE = 130 };
+    enum { HEAP_BYTES_MIN = 160 * 1024, HEAP_BYTES_MAX = 640 * 1024, ADDED_BYTES_MAX = 32 * 1024 };
+    const bool is_short = interpreter->used >= HEAP_BYTES_MIN && interpreter->used <= HEAP_BYTES_MAX &&
+                          !exceeds(interpreter, ADDED_BYTES_MAX);
+    if (is_short != interpreter->has_short_pause)
+        lua_gc(interpreter->lua, LUA_GCSETPAUSE, is_short ? SHORT_PAUSE : DEFAULT_PAUSE);
+    interpreter->has_short_pause = is_short;
+}
+
 static void stop(struct bzs_interpreter *interpreter, const char *error) {
     if (interpreter->run.stop == NULL)
         interpreter->run.stop = error;
@@ -85,6 +102,7 @@ static __attribute__((noinline)) void tick(lua_State *lua, struct bzs_interprete
     if (run->deadline_ms != 0 && bzs_clock_ms(CLOCK_THREAD_CPUTIME_ID) > run->deadline_ms)
         stop(interpreter, run->timeout_error);
     update_hook_interval(interpreter);
+    update_collector_pause(interpreter);
     bzs_lua_check_stop(lua,
                        run->execution != NULL ? bzs_execution_tick(run->execution) : BZS_SCRIPT_CONTINUE);
 }
@@ -260,6 +278,7 @@ struct bzs_interpreter *bzs_interpreter_acquire(struct bzs_call *call) {
         .memory_max = (size_t)call->server->config->script_memory_max,
     };
     update_hook_interval(interpreter);
+    update_collector_pause(interpreter);
     return interpreter;
 }
 

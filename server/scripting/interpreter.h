@@ -55,8 +55,9 @@ struct bzs_interpreter {
     size_t used, reported; /**< The bytes in use, and the amount last added to the server's total. */
     /** The number of allocated blocks that are so large that one instruction on them may be slow. */
     size_t large_count;
-    size_t work;      /**< The work done in C since the last tick. */
-    bool is_poisoned; /**< The interpreter ran out of memory, and must not be used again. */
+    size_t work;          /**< The work done in C since the last tick. */
+    bool is_poisoned;     /**< The interpreter ran out of memory, and must not be used again. */
+    bool has_short_pause; /**< The garbage collector runs more often than by default. */
     uint64_t run_number, cache_epoch;
     struct bzs_lua_run run;
     struct bzs_interpreter *outer; /**< The interpreter that the thread was using before this one, or NULL. */

@@ -59,6 +59,28 @@ def case_helpers_are_created_once(_, client):
     expect(client.ask("EVALSHA", digest(script), 0) == 0, "the second run allocates nothing")
 
 
+def heap_growth(client, script, runs):
+    """Returns the ratio of the largest heap to the smallest one while a script runs repeatedly."""
+    sizes = [client.ask("EVAL", script + " return collectgarbage('count')", 0) for _ in range(runs)][runs // 2 :]
+    return max(sizes) / min(sizes)
+
+
+def case_a_heap_of_compiled_scripts_is_collected_sooner(_, client):
+    """Scripts that allocate little leave less garbage. A script that allocates much gets the default pause."""
+    large = "return #'%s'" % ("x" * 100000)
+    expect([client.ask("EVAL", large, 0) for _ in range(2)] == [100000] * 2, "the script stays in the heap")
+    growth = heap_growth(client, "for i = 1, 10 do local t = {i} end", 3000)
+    expect(growth < 1.6, "short scripts let the heap grow by %g" % growth)
+    script = """local least, most = math.huge, 0
+    for i = 1, 100000 do
+        local t, size = {i}, collectgarbage('count')
+        if i > 50000 then least, most = math.min(least, size), math.max(most, size) end
+    end
+    return most / least * 100"""
+    percent = client.ask("EVAL", script, 0)
+    expect(percent > 160, "a long script lets the heap grow to %d %%" % percent)
+
+
 def case_a_large_script_with_helpers_fits(_, client):
     """One more copy of the text during its compilation would exceed the limit."""
     client.ask("CONFIG", "SET", "script-memory-limit", "1mb")
