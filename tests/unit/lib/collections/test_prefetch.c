@@ -112,10 +112,9 @@ static void check_hint(uint32_t type, const char *prefix, size_t length) {
     cr_assert_geq(items.count, NAMES);
     cr_assert(contains_all(&loaded_items, &items));
     if (length == VERY_LARGE) {
-        /* A member that begins a page is found by way of the page before it, which is not prefetched. */
         size_t hits = 0;
-        for (size_t i = 0; i < loaded_pages.count; i++)
-            hits += contains(&whole_pages, loaded_pages.all[i]);
+        for (size_t i = 0; i < whole_pages.count; i++)
+            hits += contains(&loaded_pages, whole_pages.all[i]);
         cr_assert_geq(hits, NAMES - 2); /* Two hashes may collide. */
     } else {
         cr_assert_eq(loaded_pages.count, 0);
@@ -186,6 +185,17 @@ Test(prefetch, precedes_calls_on_several_elements) {
     cr_assert_eq(prefetched_names, 2 * NAMES);
 
     free(names);
+}
+
+Test(prefetch, precedes_the_removal_of_a_range_from_the_name_index) {
+    const blitzdb_range last = {sizeof last, BLITZDB_RANGE_RANK, .first = -NAMES, .last = -1};
+    load("key", SORTED, "m", LARGE, 1);
+    forget();
+
+    OK(blitzdb_collection_take(db, T("key"), SORTED, &last, NULL, NULL, &outcome));
+
+    cr_assert_eq(outcome.removed, NAMES);
+    cr_assert_eq(prefetched_names, NAMES);
 }
 
 /** Combines the keys "few" and "many", and returns the number of members in the result. */
