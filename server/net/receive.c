@@ -119,7 +119,7 @@ void bzs_receive_flush(struct bzs_loop *loop) {
         receive_now(loop, connection_of(&receive_batch->transfers[0]));
     }
     bzs_ring_transfer(loop->ring, BZS_RECEIVE, receive_batch->transfers, receive_batch->count);
-    if (receive_batch->count >= KEYS_MIN)
+    if (receive_batch->count >= KEYS_MIN && bzs_server_may_prefetch(loop->worker.server))
         prefetch_keys(receive_batch);
     for (size_t i = 0; i < receive_batch->count; i++) {
         const struct bzs_transfer *transfer = &receive_batch->transfers[i];

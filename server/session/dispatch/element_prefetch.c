@@ -4,6 +4,8 @@
 
 #include "catalog/lookup.h"
 #include "session/session.h"
+#include "session/shared/shared.h"
+#include "session/shared/worker.h"
 
 /* The search takes time for each distinct key, so it ends after this many. */
 enum { KEYS_MAX = 8 };
@@ -53,6 +55,8 @@ void bzs_prefetch_elements(struct bzs_session *session, const struct bzs_resp_ba
         session->prefetch_pause--;
         return;
     }
+    if (!bzs_server_may_prefetch(session->worker->server))
+        return;
     struct element_use uses[BZS_BATCH_COMMANDS_MAX];
     size_t count = collect_uses(batch, uses);
     bool has_prefetched = false;

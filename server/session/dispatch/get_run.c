@@ -12,6 +12,7 @@
 #include "session/read_position.h"
 #include "session/rights.h"
 #include "session/session.h"
+#include "session/shared/shared.h"
 #include "session/shared/worker.h"
 #include "sharding/router.h"
 
@@ -183,7 +184,9 @@ answer_run(struct bzs_session *session, const struct bzs_resp_batch *batch, size
         keys[i] = run.commands[i].argv[1].data;
         sizes[i] = run.commands[i].argv[1].size;
     }
-    size_t ahead = from == 0 ? collect_keys_ahead(batch, run.count, keys + run.count, sizes + run.count) : 0;
+    const bool looks_ahead = from == 0 && bzs_server_may_prefetch(run.call.server);
+    size_t ahead =
+        looks_ahead ? collect_keys_ahead(batch, run.count, keys + run.count, sizes + run.count) : 0;
     if (run.count < RUN_MIN && run.count + ahead < PREFETCH_MIN)
         return 0;
     if (blitzdb_view_ahead(session->db, run.count, ahead, keys, sizes, answer, &run) != BLITZDB_OK &&

@@ -213,6 +213,14 @@ static inline uint64_t bzs_server_log_position(const struct bzs_server *server) 
     return server->logs_writes ? blitzdb_log_position(server->db) : 0;
 }
 
+/**
+ * Returns false while an offloaded script has a claim. Such a script may keep its locks for any time, and
+ * prefetching would wait for them before the command could be refused or postponed.
+ */
+static inline bool bzs_server_may_prefetch(const struct bzs_server *server) {
+    return (server->hub.watching & BZS_WATCHING_CLAIMS) == 0;
+}
+
 /** Returns the whole seconds since the start. */
 static inline int64_t bzs_server_uptime_s(const struct bzs_server *server) {
     return (bzs_clock_ms(CLOCK_MONOTONIC) - server->started_tick_ms) / 1000;

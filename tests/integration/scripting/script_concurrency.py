@@ -340,6 +340,21 @@ def shutdown_after_flush(stage):
     stage.start_again()
 
 
+def prefetches_after_flush(stage):
+    """Prefetching takes locks, so it must not wait for a script that keeps all of them."""
+    stage.run("CONFIG SET lua-time-limit 1")
+    clients = [stage.client("PING") for _ in range(8)]
+    held(stage, "c('flushall') while true do end")
+    for commands in [["HGET", "h", i] for i in range(8)], [["STRLEN", i] for i in range(8)]:
+        same([code(reply) for reply in read(start(stage.own, *commands), 8)], ["BUSY"] * 8)
+    with stage.one_iteration():
+        for client in clients:
+            send(client, "GET k")
+    same([code(client.read()) for client in clients], ["BUSY"] * 8)
+    send(stage.own, "SHUTDOWN NOSAVE")
+    stage.start_again()
+
+
 def snapshot_at_shutdown_after_flush(stage):
     """The script keeps all locks, so it has to be aborted before the last snapshot can begin."""
     stage.run("CONFIG SET lua-time-limit 1", "SET kept 1")
@@ -400,7 +415,8 @@ EVERYWHERE = [effects_once, unseen_until_its_end, tracked_and_served, in_transac
               claims, paused, gone_meanwhile, crossing, hot_key, crash, publishes_what_is_current, served_in_order_of_writes,
               many_declared_keys]
 IN_ONE_THREAD = [refusals, error_statistics, own_session, memory_limit, bounded, cannot_pause, answered_after_sync, shutdown,
-                 shutdown_after_flush, snapshot_at_shutdown_after_flush, ends_while_fields_expire, one_clock]
+                 shutdown_after_flush, prefetches_after_flush, snapshot_at_shutdown_after_flush, ends_while_fields_expire,
+                 one_clock]
 
 
 def main():
