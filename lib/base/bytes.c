@@ -9,7 +9,10 @@ static bool halves_equal(const uint8_t *a, const uint8_t *b) {
     return left == right;
 }
 
-/* For up to 32 bytes, a few overlapping loads are faster than the masked vector loads of memcmp(). */
+/*
+ * For up to 32 bytes, a few overlapping loads are faster than the masked vector loads of memcmp(). The sizes
+ * from 8 to 16 need no case here, because bzd_slice_equal() compares them inline.
+ */
 bool bzd_bytes_equal(const uint8_t *a, const uint8_t *b, size_t size) {
     if (size > 16 && size <= 32)
         return bzd_words_equal(a, b, 16) && bzd_words_equal(a + size - 16, b + size - 16, 16);

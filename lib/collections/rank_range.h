@@ -38,7 +38,7 @@ int bzd_rank_range_show(const struct bzd_value *value, const struct bzd_rank_ran
 
 /**
  * Works like bzd_rank_range_show() for a callback that looks each name up in `searched`. If that collection
- * is large, the names are prefetched there in groups. The range must be ascending, and no element may expire.
+ * is large, the names are prefetched there in batches. `ranks.backwards` and `ranks.expired` must be 0.
  */
 int bzd_rank_range_show_for(const struct bzd_value *value, struct bzd_rank_range ranks,
                             const struct bzd_value *searched, blitzdb_element_fn see, void *user);

@@ -3,23 +3,24 @@
  * @brief Prefetches what several searches of a tree will read, so that their cache misses overlap.
  *
  * A single search waits for each block before it knows the address of the next one. These functions move a
- * group of searches down one level at a time instead. They change nothing, and the searches follow as usual.
+ * batch of searches down one level at a time instead. They change nothing, and the searches follow as usual.
  */
 #ifndef BZD_TREE_PREFETCH_H
 #define BZD_TREE_PREFETCH_H
 
 #include "pages/place.h"
 
-enum { BZD_PREFETCH_GROUP_MAX = 32 }; /**< the searches whose cache misses overlap */
+enum { BZD_PREFETCH_BATCH_MAX = 32 }; /**< the searches whose cache misses overlap */
 
 /**
- * Returns true if searches that end after `limit` results, or never if that is 0, will use a whole group.
+ * Returns false if a search may end after so few results that most of the prefetched memory would not be
+ * used. A `limit` of 0 means no limit.
  */
 static inline bool bzd_limit_allows_prefetch(uint64_t limit) {
-    return limit == 0 || limit >= BZD_PREFETCH_GROUP_MAX;
+    return limit == 0 || limit >= BZD_PREFETCH_BATCH_MAX;
 }
 
-/** One search of a group. */
+/** One search of a batch. */
 struct bzd_descent {
     uint64_t key;      /**< the hash, or the key in an ordered tree */
     const void *block; /**< the node or page that the search has reached */

@@ -75,12 +75,12 @@ static bool has_integer(const struct bzd_tree *tree, int64_t number) {
     return bzd_place_match_name(&place, hash, item.size, item);
 }
 
-/** Prefetches the first group of `count` integers in a large set. */
+/** Prefetches the first batch of `count` integers in a large set. */
 static void prefetch_integers(const struct bzd_tree *tree, const int64_t *numbers, size_t count) {
-    struct bzd_descent descents[BZD_PREFETCH_GROUP_MAX];
+    struct bzd_descent descents[BZD_PREFETCH_BATCH_MAX];
     uint8_t scratch[BZD_INTEGER_ITEM_MAX];
     size_t i = 0;
-    for (; i < count && i < BZD_PREFETCH_GROUP_MAX; i++)
+    for (; i < count && i < BZD_PREFETCH_BATCH_MAX; i++)
         descents[i].key = bzd_heap_hash(tree->home.heap, bzd_item_of_integer(numbers[i], scratch));
     bzd_tree_prefetch_hashes(tree, descents, i);
 }
@@ -105,7 +105,7 @@ void bzd_integer_set_filter(struct bzd_integer_set *set, const struct bzd_tree *
     }
     const bool prefetches = bzd_limit_allows_prefetch(limit) && bzd_tree_is_worth_prefetching(other);
     for (; here < count && kept < kept_max; here++) {
-        if (prefetches && here % BZD_PREFETCH_GROUP_MAX == 0)
+        if (prefetches && here % BZD_PREFETCH_BATCH_MAX == 0)
             prefetch_integers(other, numbers + here, count - here);
         if (has_integer(other, numbers[here]) == keeps_common)
             numbers[kept++] = numbers[here];

@@ -263,11 +263,11 @@ bool bzd_name_index_can_cut_in_place(const struct bzd_tree *trees, uint64_t coun
     return !is_large_share(trees, count) && bzd_tree_owns_all(&trees[NAME_INDEX], count);
 }
 
-/** Prefetches the index items of the first group of `count` members that begin at a place. */
+/** Prefetches the index items of the first batch of `count` members that begin at a place. */
 static void prefetch_items(const struct bzd_tree *trees, struct bzd_place place, uint64_t count) {
-    struct bzd_descent descents[BZD_PREFETCH_GROUP_MAX];
+    struct bzd_descent descents[BZD_PREFETCH_BATCH_MAX];
     size_t i = 0;
-    for (; i < count && i < BZD_PREFETCH_GROUP_MAX; i++, (void)bzd_place_step(&place, false))
+    for (; i < count && i < BZD_PREFETCH_BATCH_MAX; i++, (void)bzd_place_step(&place, false))
         descents[i].key = bzd_heap_hash(place.heap, member_of(bzd_place_item(&place)).name);
     bzd_tree_prefetch_hashes(&trees[NAME_INDEX], descents, i);
 }
@@ -283,7 +283,7 @@ blitzdb_status bzd_name_index_cut(struct bzd_tree *trees, struct bzd_place *plac
     for (uint64_t done = 0;; done++, (void)bzd_place_step(place, false)) {
         struct bzd_found found;
         blitzdb_status status = BLITZDB_OK;
-        if (done % BZD_PREFETCH_GROUP_MAX == 0 && bzd_tree_is_worth_prefetching(&trees[NAME_INDEX]))
+        if (done % BZD_PREFETCH_BATCH_MAX == 0 && bzd_tree_is_worth_prefetching(&trees[NAME_INDEX]))
             prefetch_items(trees, *place, count);
         if (bzd_name_index_find_item(trees, place, &found))
             status = bzd_tree_remove(&trees[NAME_INDEX], &found.places[NAME_INDEX]);

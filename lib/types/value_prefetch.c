@@ -48,7 +48,7 @@ bool bzd_name_prefetch_begin(struct bzd_name_prefetch *prefetch, const struct bz
 int bzd_name_prefetch_add(void *user, const blitzdb_element *element) {
     struct bzd_name_prefetch *prefetch = user;
     prefetch->descents[prefetch->count++].key = hash_of(prefetch->value, bzd_element_name(element));
-    if (prefetch->count == BZD_PREFETCH_GROUP_MAX)
+    if (prefetch->count == BZD_PREFETCH_BATCH_MAX)
         bzd_name_prefetch_flush(prefetch);
     return 0;
 }

@@ -29,12 +29,12 @@ struct bzd_name_prefetch {
     const struct bzd_value *value;
     const struct bzd_tree *hashed; /**< the tree in which the value looks names up */
     size_t count;                  /**< the names that have been added since the last flush */
-    struct bzd_descent descents[BZD_PREFETCH_GROUP_MAX];
+    struct bzd_descent descents[BZD_PREFETCH_BATCH_MAX];
 };
 
 /** Returns false if the value is not a large hash, set or sorted set. `prefetch` must then not be used. */
 bool bzd_name_prefetch_begin(struct bzd_name_prefetch *prefetch, const struct bzd_value *value);
-/** Adds the name of an element, and flushes a full group. It is a ::blitzdb_element_fn that returns 0. */
+/** Adds the name of an element, and flushes a full batch. It is a ::blitzdb_element_fn that returns 0. */
 int bzd_name_prefetch_add(void *user, const blitzdb_element *element);
 /** Prefetches the names that have been added. */
 void bzd_name_prefetch_flush(struct bzd_name_prefetch *prefetch);

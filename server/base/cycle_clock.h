@@ -2,7 +2,7 @@
  * @file
  * @brief A monotonic clock that is cheap enough to time every command of a script.
  *
- * clock_gettime() waits until all earlier instructions have finished. For a few microseconds after each
+ * clock_gettime() waits until all earlier instructions have finished. For up to 50 microseconds after each
  * *exact* reading, this clock therefore *estimates* the time from the processor's time stamp counter. It
  * measures the counter's rate between exact readings, so it needs no setup. A counter that jumps or changes
  * its rate can put an estimate off by at most ::BZS_CYCLE_CLOCK_ESTIMATE_MAX_NS, until the next exact
@@ -16,9 +16,10 @@
 #include <stdint.h>
 
 enum {
+    /* An estimate ends at whichever limit comes first, so that a wrong rate cannot extend it. */
     BZS_CYCLE_CLOCK_ESTIMATE_MAX_NS = 50000,
-    BZS_CYCLE_CLOCK_ESTIMATE_MAX_CYCLES = 50000, /**< The counter of an x86-64 has a rate of 1 GHz or more. */
-    BZS_CYCLE_CLOCK_CALIBRATION_NS = 10000000,   /**< The rate is measured over at least this time. */
+    BZS_CYCLE_CLOCK_ESTIMATE_MAX_CYCLES = 50000,
+    BZS_CYCLE_CLOCK_CALIBRATION_NS = 10000000, /**< The rate is measured over at least this time. */
     BZS_CYCLE_CLOCK_FRACTION_BITS = 16,
 };
 

@@ -41,7 +41,7 @@ static void follow_reset(struct bzs_account *account, uint64_t generation) {
     atomic_store_explicit(&account->generation, generation, memory_order_release);
 }
 
-/** The clock is read here and nowhere else between commands, so this is also what time it is for them. */
+/** Begins a batch at `now_ns`, which may be an estimate. Its commands see the last exact time. */
 static void begin_batch(const struct bzs_session *session, int64_t now_ns) {
     const struct bzs_telemetry *telemetry = session->worker->server->telemetry;
     struct bzs_account *account = session->worker->account;

@@ -6,7 +6,8 @@
  * has several such commands for one key, their elements are passed to blitzdb_collection_prefetch() before
  * the first command runs. That is only a hint, so the commands need not be valid or permitted.
  *
- * Most clients never send such batches. After a batch without one, a session skips the search for a while.
+ * Most clients never send such batches. After a batch in which nothing was prefetched, a session skips the
+ * search for a while.
  */
 #ifndef BLITZDB_SERVER_ELEMENT_PREFETCH_H
 #define BLITZDB_SERVER_ELEMENT_PREFETCH_H

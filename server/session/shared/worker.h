@@ -103,7 +103,7 @@ struct bzs_worker {
     /** The code that runs the worker sets the time, as in a replay or a script. */
     bool has_fixed_time;
     struct bzs_cycle_clock clock; /**< It times the commands. */
-    int64_t now_ms;               /**< the Unix time at which the last batch of commands began */
+    int64_t now_ms;               /**< the Unix time of the last exact reading before a batch of commands */
     int64_t tick_ms;              /**< the same moment on the monotonic clock, for timeouts */
     int64_t iteration_begin_ns;   /**< when bzs_worker_read_clocks() last read the monotonic clock */
     int64_t unix_offset_ns;       /**< Unix time minus monotonic time */
