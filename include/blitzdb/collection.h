@@ -203,53 +203,6 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_find(blitzdb *db
  * 1,024 are loaded.
  * @param[out] is_large_out 1 if the collection is large, and otherwise 0; written on success only; may be
  * NULL.
- * @retval BLITZDB_OK success, even if there was no result.
- * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
- * @retval BLITZDB_FORKED the handle belongs to the parent process.
- * @par Complexity
- * logarithmic in the length, and linear in the number of results.
- * @since 0.1.1
- */
-BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_range(blitzdb *db, const void *key,
-                                                                      size_t key_size, uint32_t type,
-                                                                      const blitzdb_range *range,
-                                                                      blitzdb_element_fn see, void *user,
-                                                                      uint64_t *count_out);
-
-/**
- * @brief Looks up fields of a hash, or members of a set or sorted set, atomically.
- *
- * @param[in] db,key,key_size the handle and the key.
- * @param[in] type the ::blitzdb_type that the key must hold, or ::BLITZDB_TYPE_NONE for any collection.
- * @param[in] count,names the elements to look up; only `data` and `size` are read.
- * @param[in] see,user called for each name in order, with NULL if the element is absent.
- * @retval BLITZDB_OK success.
- * @retval BLITZDB_WRONG_TYPE the key holds another type.
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
- * @retval BLITZDB_FORKED the handle belongs to the parent process.
- * @par Complexity
- * logarithmic in the length, for each item.
- * @since 0.1.1
- */
-BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_collection_find(blitzdb *db, const void *key,
-                                                                     size_t key_size, uint32_t type,
-                                                                     size_t count,
-                                                                     const blitzdb_element names[],
-                                                                     blitzdb_element_fn see, void *user);
-
-/**
- * @brief Starts loading the memory that the next calls on some fields or members of one key will need.
- *
- * Use this hint before several calls that each read or write one element of a large hash, set or sorted set.
- * Their cache misses then overlap. The hint changes no data, and does not count as a use of the key. Calls on
- * several elements do the same by themselves.
- *
- * @param[in] db,key,key_size the handle and the key.
- * @param[in] count,names the elements, which may be absent; only `data` and `size` are read. Those after the
- * first 1,024 are ignored.
- * @param[out] is_large_out 1 if the key holds a hash, set or sorted set that is large enough to gain from the
- * hint, and otherwise 0; may be NULL.
  * @retval BLITZDB_OK success, even if the key is absent or has another type.
  * @retval BLITZDB_NO_MEMORY a compressed collection could not be decompressed.
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.

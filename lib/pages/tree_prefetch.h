@@ -26,7 +26,7 @@ struct bzd_descent {
     const void *block; /**< the node or page that the search has reached */
 };
 
-/** Prefetches the beginning of a block. That covers the tags and sizes of a page, or the keys of a node. */
+/** Prefetches the beginning of a block. That covers most of what a search reads first. */
 void bzd_block_prefetch(const void *block);
 
 /**
