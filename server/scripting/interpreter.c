@@ -41,8 +41,8 @@ static void update_hook_interval(struct bzs_interpreter *interpreter) {
  * Sets the garbage collector's pause, which is the heap size at which a collection begins, in percent of the
  * live data. By default the heap doubles. The compiled scripts of a job queue take a few hundred kilobytes,
  * so that much garbage would pass through the processor's cache before any memory is reused. A heap of that
- * size is therefore collected sooner, unless the running script builds up data that would be marked each
- * time.
+ * size is therefore collected sooner, unless the running script has enlarged it. That test is only an
+ * estimate, because the heap's size at the start of a script includes garbage.
  */
 static void update_collector_pause(struct bzs_interpreter *interpreter) {
     enum { DEFAULT_PAUSE = 200, SHORT_PAUSE = 130 };

@@ -66,19 +66,19 @@ def heap_growth(client, script, runs):
 
 
 def case_a_heap_of_compiled_scripts_is_collected_sooner(_, client):
-    """Scripts that allocate little leave less garbage. A script that allocates much gets the default pause."""
+    """Scripts that allocate little leave less garbage. A large heap gets the default pause."""
     large = "return #'%s'" % ("x" * 100000)
     expect([client.ask("EVAL", large, 0) for _ in range(2)] == [100000] * 2, "the script stays in the heap")
     growth = heap_growth(client, "for i = 1, 10 do local t = {i} end", 3000)
     expect(growth < 1.6, "short scripts let the heap grow by %g" % growth)
-    script = """local least, most = math.huge, 0
-    for i = 1, 100000 do
+    script = """local kept, least, most = string.rep('y', 700000), math.huge, 0
+    for i = 1, 200000 do
         local t, size = {i}, collectgarbage('count')
-        if i > 50000 then least, most = math.min(least, size), math.max(most, size) end
+        if i > 100000 then least, most = math.min(least, size), math.max(most, size) end
     end
     return most / least * 100"""
     percent = client.ask("EVAL", script, 0)
-    expect(percent > 160, "a long script lets the heap grow to %d %%" % percent)
+    expect(percent > 160, "a large heap grows to %d %%" % percent)
 
 
 def case_a_large_script_with_helpers_fits(_, client):
