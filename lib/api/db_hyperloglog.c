@@ -39,18 +39,33 @@ struct hll_write_results {
     blitzdb_status *statuses;
 };
 
+static blitzdb_status stage_patches(const struct hll_write *write, struct bzd_patch *patches, size_t count) {
+    const struct bzd_buffer list = {.data = (uint8_t *)patches, .size = count * sizeof *patches};
+    return bzd_differences_stage(&list, write->inside, write->txn_key);
+}
+
+/**
+ * Stages a HyperLogLog that has grown. All bytes after its first changed run have moved, so they are written
+ * without being compared.
+ */
+static blitzdb_status stage_growth(const struct hll_write *write, const uint8_t *stored) {
+    const struct bzd_hll *hll = &write->hll;
+    const size_t head_at = bzd_differences_skip(stored, hll->bytes, 0, BZD_HLL_HEAD_SIZE);
+    struct bzd_patch patches[] = {
+        {head_at, {hll->bytes + head_at, BZD_HLL_HEAD_SIZE - head_at}},
+        {hll->changed_at, {hll->bytes + hll->changed_at, hll->size - hll->changed_at}}};
+    return head_at < BZD_HLL_HEAD_SIZE ? stage_patches(write, patches, 2)
+                                       : stage_patches(write, patches + 1, 1);
+}
+
 static blitzdb_status stage(const struct hll_write *write) {
     struct bzd_txn *txn = bzd_call_txn(write->inside);
     const struct bzd_slice wanted = {write->hll.bytes, write->hll.size};
-    struct bzd_slice stored = bzd_txn_key_string(write->txn_key);
+    const struct bzd_slice stored = bzd_txn_key_string(write->txn_key);
     if (wanted.size < stored.size)
         return bzd_txn_set(txn, write->txn_key, wanted, write->txn_key->now.expire_at_ms);
-    /*
-     * A sparse HyperLogLog that has grown has shifted all bytes after the inserted run, so those bytes are
-     * written without being compared.
-     */
     if (wanted.size > stored.size && stored.size > 0)
-        stored.size = bzd_differences_skip(stored.data, wanted.data, BZD_HLL_HEAD_SIZE, stored.size);
+        return stage_growth(write, stored.data);
     struct bzd_buffer patches = {.env = &txn->core->env};
     blitzdb_status status = bzd_differences_find(&patches, stored, (struct bzd_patch){0, wanted}, write->gap);
     if (status == BLITZDB_OK)
@@ -94,11 +109,12 @@ static blitzdb_status submit(struct bzd_call *call, blitzdb *db, blitzdb_status 
     return bzd_call_submit(call, db);
 }
 
-/** Decodes the target's HyperLogLog into `write->hll`. After NOT_FOUND, `write->hll` is empty. */
-static blitzdb_status load_target(struct hll_write *write) {
+/** Calls bzd_hll_decode() for the target and `write->hll`. After NOT_FOUND, `write->hll` is empty. */
+static blitzdb_status load_target(struct hll_write *write, const struct bzd_slice *next_element) {
     const struct bzd_slice string = bzd_txn_key_string(write->txn_key);
     blitzdb_status status = bzd_txn_key_string_status(write->txn_key);
-    return status == BLITZDB_OK ? bzd_hll_decode(&write->hll, string.data, string.size) : status;
+    return status == BLITZDB_OK ? bzd_hll_decode(&write->hll, string.data, string.size, next_element)
+                                : status;
 }
 
 static bool is_error(blitzdb_status status) {
@@ -110,21 +126,21 @@ static blitzdb_status add_one_to_dense(struct hll_write *write, struct bzd_slice
     uint8_t room[4];
     struct bzd_patch patches[2];
     const size_t count = bzd_hll_patches_of_add(write->hll.bytes, element, room, patches);
-    const struct bzd_buffer list = {.data = (uint8_t *)patches, .size = count * sizeof *patches};
     write->has_changed = write->is_staged = count > 0;
-    return bzd_differences_stage(&list, write->inside, write->txn_key);
+    return stage_patches(write, patches, count);
 }
 
 static blitzdb_status add_elements(struct hll_write *write) {
-    blitzdb_status status = load_target(write);
+    const size_t count = write->call->element_count;
+    const struct bzd_slice first =
+        count > 0 ? bzd_element_name(write->call->elements) : bzd_slice_of(NULL, 0);
+    blitzdb_status status = load_target(write, &first);
     if (is_error(status))
         return status;
-    if (write->call->element_count == 1 && !bzd_hll_is_sparse(write->hll.bytes))
-        return add_one_to_dense(write, bzd_element_name(write->call->elements));
-    for (size_t i = 0; i < write->call->element_count; i++) {
-        const blitzdb_element *element = &write->call->elements[i];
-        write->has_changed |= bzd_hll_add(&write->hll, bzd_slice_of(element->data, element->size));
-    }
+    if (count == 1 && !bzd_hll_is_sparse(write->hll.bytes))
+        return add_one_to_dense(write, first);
+    for (size_t i = 0; i < count; i++)
+        write->has_changed |= bzd_hll_add(&write->hll, bzd_element_name(&write->call->elements[i]));
     return BLITZDB_OK;
 }
 
@@ -147,7 +163,7 @@ static blitzdb_status add_to_union(void *all, struct bzd_slice string) {
 
 static blitzdb_status merge_sources(struct hll_write *write) {
     const struct hll_write_results *results = write->call->results;
-    const blitzdb_status loaded = load_target(write);
+    const blitzdb_status loaded = load_target(write, NULL);
     struct bzd_hll_union all = {.has_dense = false};
     for (size_t i = 0; i < write->call->count; i++) {
         const struct bzd_txn_key *source = bzd_call_txn_key(write->inside, &write->call->sources[i]);
@@ -186,7 +202,7 @@ blitzdb_status blitzdb_hyperloglog_merge(blitzdb *db, size_t count, const blitzd
 }
 
 static blitzdb_status make_dense(struct hll_write *write) {
-    blitzdb_status status = load_target(write);
+    blitzdb_status status = load_target(write, NULL);
     write->has_changed = status == BLITZDB_OK && bzd_hll_is_sparse(write->hll.bytes);
     if (write->has_changed)
         bzd_hll_make_dense(&write->hll);
@@ -235,7 +251,7 @@ blitzdb_status blitzdb_hyperloglog_count(blitzdb *db, const void *key, size_t ke
 static blitzdb_status cache_estimate(struct hll_write *write) {
     /* `results` is not NULL, because the handle of a batch has already refused this read. */
     const struct hll_write_results *results = write->call->results;
-    blitzdb_status status = load_target(write);
+    blitzdb_status status = load_target(write, NULL);
     if (status != BLITZDB_OK)
         return status;
     /* Setting this gap joins all changed bytes of the cached count into one patch, so the write cannot fail

@@ -1,12 +1,13 @@
 #include "strings/hyperloglog_format.h"
 
 #include "base/codec.h"
-#include "strings/hyperloglog_runs.h"
 
 enum { HLL_ENCODING_AT = 4, HLL_ESTIMATE_AT = 8 };
 enum { HLL_DENSE, HLL_SPARSE };
 enum { HLL_DENSE_SIZE = BZD_HLL_HEAD_SIZE + BLITZDB_HYPERLOGLOG_REGISTERS * 6 / 8 };
 enum { HLL_RUN_VALUE_MAX = 32, HLL_RUN_LENGTH_MAX = 4, HLL_SHORT_ZEROS_MAX = 64 };
+
+static const struct bzd_hll_position first_run = {BZD_HLL_HEAD_SIZE, 0};
 
 static uint64_t little_endian(const uint8_t *bytes, size_t size) {
     uint64_t number = 0;
@@ -31,6 +32,17 @@ static uint64_t hash_of(const uint8_t *bytes, size_t size) {
         hash = (hash ^ little_endian(bytes, size)) * factor;
     hash = (hash ^ (hash >> 47)) * factor;
     return hash ^ (hash >> 47);
+}
+
+/** The register of an element, and the value to which the element raises it. */
+struct hll_register {
+    unsigned index, value;
+};
+
+static struct hll_register register_of(struct bzd_slice element) {
+    uint64_t hash = hash_of((const uint8_t *)element.data, element.size);
+    unsigned zeros = (unsigned)__builtin_ctzll(hash >> BZD_HLL_INDEX_BITS | (uint64_t)1 << BZD_HLL_REST_BITS);
+    return (struct hll_register){(unsigned)(hash % BLITZDB_HYPERLOGLOG_REGISTERS), zeros + 1};
 }
 
 static inline unsigned run_size(uint8_t first) {
@@ -64,6 +76,8 @@ void bzd_hll_init(struct bzd_hll *hll, size_t sparse_size_max) {
     hll->bytes = empty;
     hll->size = sizeof(empty);
     hll->sparse_size_max = sparse_size_max;
+    hll->changed_at = SIZE_MAX;
+    hll->search_from = first_run;
 }
 
 /**
@@ -83,9 +97,9 @@ static struct bzd_hll_position skip_runs(const uint8_t *bytes, size_t size, stru
     return place.at + 2 <= size && place.index + run_at(bytes + place.at).length <= limit ? place : before;
 }
 
-static bool runs_are_whole(const uint8_t *bytes, size_t size) {
-    const struct bzd_hll_position skipped = skip_runs(
-        bytes, size, (struct bzd_hll_position){BZD_HLL_HEAD_SIZE, 0}, BLITZDB_HYPERLOGLOG_REGISTERS);
+/** Returns true if the runs from a position on cover exactly the remaining registers. */
+static bool runs_are_whole(const uint8_t *bytes, size_t size, struct bzd_hll_position from) {
+    const struct bzd_hll_position skipped = skip_runs(bytes, size, from, BLITZDB_HYPERLOGLOG_REGISTERS);
     size_t at = skipped.at;
     unsigned count = skipped.index;
     while (at < size && at + run_size(bytes[at]) <= size && count < BLITZDB_HYPERLOGLOG_REGISTERS) {
@@ -96,19 +110,32 @@ static bool runs_are_whole(const uint8_t *bytes, size_t size) {
     return at == size && count == BLITZDB_HYPERLOGLOG_REGISTERS;
 }
 
-blitzdb_status bzd_hll_check(const uint8_t *bytes, size_t size) {
-    if (size < BZD_HLL_HEAD_SIZE || memcmp(bytes, "HYLL", 4) != 0 || bytes[HLL_ENCODING_AT] > HLL_SPARSE ||
-        (bytes[HLL_ENCODING_AT] == HLL_DENSE && size != HLL_DENSE_SIZE))
+/** Validates a HyperLogLog. If it is sparse, `passed_out` receives a position before register `index`. */
+static blitzdb_status check_and_pass(const uint8_t *bytes, size_t size, unsigned index,
+                                     struct bzd_hll_position *passed_out) {
+    if (size < BZD_HLL_HEAD_SIZE || memcmp(bytes, "HYLL", 4) != 0 || bytes[HLL_ENCODING_AT] > HLL_SPARSE)
         return BLITZDB_NOT_A_HYPERLOGLOG;
-    return bytes[HLL_ENCODING_AT] == HLL_DENSE || runs_are_whole(bytes, size) ? BLITZDB_OK
-                                                                              : BLITZDB_DAMAGED_VALUE;
+    if (bytes[HLL_ENCODING_AT] == HLL_DENSE)
+        return size == HLL_DENSE_SIZE ? BLITZDB_OK : BLITZDB_NOT_A_HYPERLOGLOG;
+    *passed_out = index > 0 ? skip_runs(bytes, size, first_run, index) : first_run;
+    return runs_are_whole(bytes, size, *passed_out) ? BLITZDB_OK : BLITZDB_DAMAGED_VALUE;
 }
 
-blitzdb_status bzd_hll_decode(struct bzd_hll *hll, const uint8_t *bytes, size_t size) {
-    blitzdb_status status = bzd_hll_check(bytes, size);
+blitzdb_status bzd_hll_check(const uint8_t *bytes, size_t size) {
+    struct bzd_hll_position unused;
+    return check_and_pass(bytes, size, 0, &unused);
+}
+
+blitzdb_status bzd_hll_decode(struct bzd_hll *hll, const uint8_t *bytes, size_t size,
+                              const struct bzd_slice *next_element) {
+    struct bzd_hll_position passed = first_run;
+    const unsigned index = next_element != NULL ? register_of(*next_element).index : 0;
+    const blitzdb_status status = check_and_pass(bytes, size, index, &passed);
     if (status == BLITZDB_OK) {
         hll->bytes = bytes;
         hll->size = size;
+        hll->changed_at = SIZE_MAX;
+        hll->search_from = passed;
     }
     return status;
 }
@@ -165,6 +192,7 @@ static void store_dense(struct bzd_hll *hll, const struct bzd_hll_union *all) {
     hll->bytes = memmove(hll->own, hll->bytes, BZD_HLL_HEAD_SIZE);
     hll->own[HLL_ENCODING_AT] = HLL_DENSE;
     hll->size = HLL_DENSE_SIZE;
+    hll->changed_at = BZD_HLL_HEAD_SIZE;
     bzd_hll_registers_pack(all->registers, hll->own + BZD_HLL_HEAD_SIZE);
 }
 
@@ -186,6 +214,7 @@ static void replace_bytes(struct bzd_hll *hll, size_t at, size_t removed, const 
     memmove(hll->own + at + added_size, hll->own + at + removed, hll->size - at - removed);
     memcpy(hll->own + at, added, added_size);
     hll->size = hll->size - removed + added_size;
+    hll->changed_at = at < hll->changed_at ? at : hll->changed_at;
 }
 
 /**
@@ -242,20 +271,10 @@ static bool raise_register(struct bzd_hll *hll, struct bzd_hll_position *from, u
     return raise_dense(hll, index, value);
 }
 
-/** The register of an element, and the value to which the element raises it. */
-struct hll_register {
-    unsigned index, value;
-};
-
-static struct hll_register register_of(struct bzd_slice element) {
-    uint64_t hash = hash_of((const uint8_t *)element.data, element.size);
-    unsigned zeros = (unsigned)__builtin_ctzll(hash >> BZD_HLL_INDEX_BITS | (uint64_t)1 << BZD_HLL_REST_BITS);
-    return (struct hll_register){(unsigned)(hash % BLITZDB_HYPERLOGLOG_REGISTERS), zeros + 1};
-}
-
 bool bzd_hll_add(struct bzd_hll *hll, struct bzd_slice element) {
     const struct hll_register wanted = register_of(element);
-    struct bzd_hll_position from = {BZD_HLL_HEAD_SIZE, 0};
+    struct bzd_hll_position from = hll->search_from;
+    hll->search_from = first_run;
     bool has_changed = raise_register(hll, &from, wanted.index, wanted.value);
     if (has_changed)
         invalidate_cache(hll);
@@ -277,7 +296,7 @@ size_t bzd_hll_patches_of_add(const uint8_t *bytes, struct bzd_slice element, ui
 }
 
 void bzd_hll_merge(struct bzd_hll *hll, struct bzd_hll_union *all) {
-    struct bzd_hll_position from = {BZD_HLL_HEAD_SIZE, 0};
+    struct bzd_hll_position from = first_run;
     bzd_hll_union_add(all, hll->bytes);
     for (unsigned i = 0; !all->has_dense && i < BLITZDB_HYPERLOGLOG_REGISTERS; i += 8) {
         if (bzd_load_u64(all->registers + i) == 0)

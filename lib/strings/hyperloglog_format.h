@@ -22,6 +22,7 @@
 
 #include "base/bytes.h"
 #include "strings/hyperloglog_registers.h"
+#include "strings/hyperloglog_runs.h"
 #include "types/string_blob.h"
 
 enum { BZD_HLL_HEAD_SIZE = 16 };
@@ -31,6 +32,9 @@ struct bzd_hll {
     const uint8_t *bytes;
     size_t size;
     size_t sparse_size_max; /**< the HyperLogLog becomes dense instead of growing beyond this size */
+    /** If the size has changed, the registers before this offset still have the bytes that were decoded. */
+    size_t changed_at;
+    struct bzd_hll_position search_from; /**< where the next bzd_hll_add() begins to look for its register */
     uint8_t own[BZD_HLL_HEAD_SIZE + 2 * BLITZDB_HYPERLOGLOG_REGISTERS];
 };
 
@@ -64,8 +68,12 @@ size_t bzd_hll_patches_of_add(const uint8_t *bytes, struct bzd_slice element, ui
 
 /** Makes an empty HyperLogLog. */
 void bzd_hll_init(struct bzd_hll *hll, size_t sparse_size_max);
-/** Calls bzd_hll_check(), and borrows the bytes if they are valid. */
-blitzdb_status bzd_hll_decode(struct bzd_hll *hll, const uint8_t *bytes, size_t size);
+/**
+ * Works like bzd_hll_check(), and borrows the bytes if they are valid. If `next_element` is not NULL, the
+ * next change must be bzd_hll_add() of that element, which then need not scan the runs a second time.
+ */
+blitzdb_status bzd_hll_decode(struct bzd_hll *hll, const uint8_t *bytes, size_t size,
+                              const struct bzd_slice *next_element);
 /** Adds an element. Returns true if that has changed a register. */
 bool bzd_hll_add(struct bzd_hll *hll, struct bzd_slice element);
 /** Adds the HyperLogLog to the union, and then copies the registers of the union into the HyperLogLog. */

@@ -15,7 +15,7 @@ static void require(int holds) {
 
 static void require_registers(struct bzd_hll *hll, const struct bzd_hll_union *wanted) {
     struct bzd_hll_union found = {.has_dense = false};
-    require(bzd_hll_decode(hll, hll->bytes, hll->size) == BLITZDB_OK);
+    require(bzd_hll_decode(hll, hll->bytes, hll->size, NULL) == BLITZDB_OK);
     bzd_hll_union_add(&found, hll->bytes);
     require(memcmp(found.registers, wanted->registers, sizeof(found.registers)) == 0);
 }
@@ -24,7 +24,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct bzd_hll hll;
     struct bzd_hll_union all = {.has_dense = false};
     bzd_hll_init(&hll, size % 2 == 0 ? SIZE_MAX : size + 8);
-    if (bzd_hll_decode(&hll, data, size) != BLITZDB_OK)
+    if (bzd_hll_decode(&hll, data, size, &(struct bzd_slice){data, 0}) != BLITZDB_OK)
         return 0;
     struct bzd_hll dense = hll;
     bzd_hll_make_dense(&dense);

@@ -87,11 +87,12 @@ Test(hyperloglog, decode) {
     memcpy(bytes, of_a_and_b, sizeof(of_a_and_b));
     for (size_t size = 0; size <= sizeof(bytes); size++) {
         blitzdb_status refusal = size < BZD_HLL_HEAD_SIZE ? BLITZDB_NOT_A_HYPERLOGLOG : BLITZDB_DAMAGED_VALUE;
-        cr_assert_eq(bzd_hll_decode(&hll, bytes, size), size == sizeof(of_a_and_b) ? BLITZDB_OK : refusal);
+        cr_assert_eq(bzd_hll_decode(&hll, bytes, size, NULL),
+                     size == sizeof(of_a_and_b) ? BLITZDB_OK : refusal);
     }
     for (unsigned bit = 0; bit < 5 * 8; bit++) {
         memcpy(bytes, of_a_and_b, sizeof(of_a_and_b));
         bytes[bit / 8] ^= (uint8_t)(1U << bit % 8);
-        cr_assert_eq(bzd_hll_decode(&hll, bytes, sizeof(of_a_and_b)), BLITZDB_NOT_A_HYPERLOGLOG);
+        cr_assert_eq(bzd_hll_decode(&hll, bytes, sizeof(of_a_and_b), NULL), BLITZDB_NOT_A_HYPERLOGLOG);
     }
 }
