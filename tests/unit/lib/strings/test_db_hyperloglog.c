@@ -89,6 +89,21 @@ Test(hyperloglog, dense_adds_one_by_one_equal_one_add_of_all) {
     assert_recovers("k");
 }
 
+/* The string grows with most adds, and finally becomes dense. Only its changed parts are written. */
+Test(hyperloglog, sparse_adds_one_by_one_survive_a_restart) {
+    uint64_t cached;
+    for (int i = 0; i < 2000; i++) {
+        OK(add_range(db, "k", i, i + 1));
+        if (i % 3 == 0)
+            OK(blitzdb_hyperloglog_count_and_cache(db, T("k"), &cached, NULL));
+        if (i == 1499)
+            cr_assert_eq(count_of(db, "k"), 1499);
+    }
+
+    cr_assert_eq(count_of(db, "k"), 1988);
+    assert_recovers("k");
+}
+
 /* A handle that cannot write still gets the estimate. */
 Test(hyperloglog, the_estimate_is_cached_once) {
     const blitzdb_section_options options = {

@@ -57,6 +57,31 @@ Test(hyperloglog, estimates) {
     }
 }
 
+/* The shortcuts of an add must give the same bytes as an add that searches from the first run. */
+Test(hyperloglog, add_after_decoding_for_the_element) {
+    static struct bzd_hll stored;
+    bzd_hll_init(&stored, 3000);
+    bzd_hll_init(&other, 3000);
+    for (unsigned i = 0; i < 2000; i += 2) {
+        const unsigned numbers[] = {i, i + 1};
+        const struct bzd_slice first = {&numbers[0], sizeof i}, second = {&numbers[1], sizeof i};
+        bzd_hll_init(&hll, 3000);
+        cr_assert_eq(bzd_hll_decode(&hll, stored.bytes, stored.size, &first), BLITZDB_OK);
+        cr_assert_eq(bzd_hll_add(&hll, first), bzd_hll_add(&other, first));
+        cr_assert_eq(bzd_hll_add(&hll, second), bzd_hll_add(&other, second));
+        cr_assert_eq(hll.size, other.size);
+        cr_assert_arr_eq(hll.bytes, other.bytes, hll.size);
+        if (hll.size > stored.size) {
+            cr_assert_lt(hll.changed_at, stored.size);
+            cr_assert_arr_eq(hll.bytes + BZD_HLL_HEAD_SIZE, stored.bytes + BZD_HLL_HEAD_SIZE,
+                             hll.changed_at - BZD_HLL_HEAD_SIZE);
+        }
+        stored.bytes = memmove(stored.own, hll.bytes, hll.size);
+        stored.size = hll.size;
+    }
+    cr_assert_not(bzd_hll_is_sparse(stored.bytes));
+}
+
 /* The second byte of a long run of zeros can look like any kind of run, so all lengths of gaps are tried. */
 Test(hyperloglog, sparse_estimate_equals_dense_estimate) {
     for (unsigned gap = 1; gap <= 600; gap++) {
