@@ -209,13 +209,19 @@ static __attribute__((noinline)) void lock_outside(const blitzdb *db, struct bzd
     bzd_spot_lock_outside(db, key, bzd_rwlock_write_acquire, bzd_rwlock_write_release, spot_out);
 }
 
+/** Unlocks a shard after set_at(). */
+static __attribute__((noinline)) void unlock_outside(const blitzdb *db, struct bzd_shard *shard) {
+    bzd_rwlock_write_release(&shard->lock);
+    bzd_core_prepare_region(db->core, shard);
+}
+
 /** Locks the key's shard, calls set_at() and unlocks the shard. The handle must not belong to a section. */
 static inline blitzdb_status set_outside(blitzdb *db, struct bzd_slice key, struct bzd_slice value,
                                          bool may_grow, uint64_t *position_out) {
     struct bzd_spot spot;
     lock_outside(db, key, &spot);
     blitzdb_status status = set_at(db, &spot, key, value, may_grow, position_out);
-    bzd_rwlock_write_release(&spot.shard->lock);
+    unlock_outside(db, spot.shard);
     return status;
 }
 
@@ -299,7 +305,7 @@ blitzdb_status bzd_set_locked(blitzdb *db, const struct bzd_spot *spot, struct b
     if (status == BLITZDB_OK)
         status = bzd_large_string_applies(db, value.size) ? BLITZDB_NOT_FOUND
                                                           : set_at(db, spot, key, value, true, &position);
-    bzd_rwlock_write_release(&spot->shard->lock);
+    unlock_outside(db, spot->shard);
     return status == BLITZDB_NOT_FOUND ? set_grown(db, key, value) : settle(db, status, position);
 }
 

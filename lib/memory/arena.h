@@ -75,9 +75,11 @@ struct bzd_arena {
     uint16_t spare_classes;
     /** Freeing leaves a few idle pages to maintenance. It is false unless the owner sets it. */
     bool keeps_idle_pages;
-    bool may_cache;          /**< See arena_cache.h. It is false unless the owner sets it. */
-    _Atomic bool is_caching; /**< Unlike its neighbors, it changes under `mutex`, but rarely. */
-    uint32_t page_parts;     /**< the number of 4 KiB pages in a page of the system: 1, 4 or 16 */
+    bool may_cache;      /**< See arena_cache.h. It is false unless the owner sets it. */
+    uint32_t page_parts; /**< the number of 4 KiB pages in a page of the system: 1, 4 or 16 */
+    /* These two flags change, but rarely, and most writes read them. */
+    _Atomic bool is_caching;   /**< It changes under `mutex`. */
+    _Atomic bool wants_region; /**< The arena should have another region ready. */
     /* written under `mutex`; a reader sees what the lock that gave it the reference ordered before */
     uint8_t **_Atomic bases;                                  /**< addresses of the regions, by index */
     struct bzd_arena_cache *_Atomic caches[BZD_ARENA_CACHES]; /**< by processor, or NULL; kept until deinit */
@@ -119,7 +121,6 @@ struct bzd_arena {
     /* atomic, for looking without a lock */
     _Atomic uint32_t drain;      /**< number of the present drain, 0: none */
     _Atomic uint32_t drains;     /**< number of the last one */
-    _Atomic bool wants_region;   /**< The arena should have another region ready. */
     _Atomic bool is_evacuating;  /**< see bzd_arena_begin_evacuation() */
     _Atomic uint8_t scarcity;    /**< ::bzd_scarcity */
     _Atomic uint64_t used_bytes; /**< blocks in use, rounded to their class */
@@ -128,6 +129,8 @@ struct bzd_arena {
     _Atomic uint64_t held_bytes; /**< memory held: touched pages of 4 KiB, headers, region tables */
     _Atomic uint64_t idle_bytes; /**< touched pages in free spans, a part of `held_bytes` */
     _Atomic uint64_t gone_bytes; /**< blocks freed while they were pinned, a part of `held_bytes` */
+    /** The next unused region in a batch of regions that were mapped together, or NULL. */
+    uint8_t *_Atomic mapped_ahead;
 };
 
 blitzdb_status bzd_arena_init(struct bzd_arena *arena, const blitzdb_env *env);

@@ -17,6 +17,7 @@ enum {
      */
     READY_ROOM = BZD_REGION_SPANS / 4,
     READY_ROOM_SLOW = BZD_REGION_SPANS / 16,
+    BATCH_SIZE = BZD_BATCH_REGIONS * BZD_REGION_SIZE, /* the size and the alignment of a batch of regions */
 };
 
 /* -- The tables of regions ------------------------------------------------------------------------- */
@@ -119,9 +120,34 @@ static void destroy_header(const struct bzd_arena *arena, struct bzd_region *reg
         bzd_free(arena->env, region);
 }
 
+/** Sets `mapped_ahead`, and unmaps the rest of the batch to which it pointed. `next` may be a batch's end. */
+static void set_mapped_ahead(struct bzd_arena *arena, uint8_t *next) {
+    uint8_t *rest = atomic_exchange(&arena->mapped_ahead, (uintptr_t)next % BATCH_SIZE != 0 ? next : NULL);
+    if (rest != NULL)
+        bzd_mapping_destroy(rest, BATCH_SIZE - (uintptr_t)rest % BATCH_SIZE);
+}
+
+/**
+ * Returns the memory for a region with huge pages, or NULL. It is cut from a batch, because Linux merges a
+ * new mapping with its neighbor, and for that waits for all page faults there. On a virtual machine, the
+ * fault of a huge page can take milliseconds.
+ */
+static uint8_t *take_from_batch(struct bzd_arena *arena) {
+    uint8_t *base = atomic_exchange(&arena->mapped_ahead, NULL);
+    if (base == NULL)
+        base = bzd_mapping_create(BATCH_SIZE, BATCH_SIZE, BLITZDB_MAP_HUGE);
+    if (base != NULL)
+        set_mapped_ahead(arena, base + BZD_REGION_SIZE);
+    return base;
+}
+
+/** Returns false for a program's own `map`, which would have to provide unused addresses as real memory. */
+static bool may_map_ahead(const struct bzd_arena *arena) {
+    return arena->env->map == blitzdb_env_default()->map && sizeof(size_t) >= 8;
+}
+
 /** Maps a region that is not entered yet; NULL: no memory. Needs no mutex. */
-static struct bzd_region *map_region(const struct bzd_arena *arena, size_t size, bool is_large,
-                                     unsigned flags) {
+static struct bzd_region *map_region(struct bzd_arena *arena, size_t size, bool is_large, unsigned flags) {
     const bool is_huge = (flags & BLITZDB_MAP_HUGE) != 0;
     bool is_aligned = size >= BZD_REGION_SIZE && !(is_large && arena->large_count >= ALIGNED_MAX);
     size_t alignment = is_aligned ? BZD_REGION_SIZE : BZD_PAGE_SIZE;
@@ -129,7 +155,9 @@ static struct bzd_region *map_region(const struct bzd_arena *arena, size_t size,
     if (region == NULL)
         return NULL;
     region->size = region->mapped_size = size;
-    region->base = arena->env->map(arena->env->user, size, alignment, flags);
+    region->base = is_huge && !is_large && may_map_ahead(arena) ? take_from_batch(arena) : NULL;
+    if (region->base == NULL)
+        region->base = arena->env->map(arena->env->user, size, alignment, flags);
     if (region->base != NULL)
         return region;
     destroy_header(arena, region);
@@ -169,6 +197,7 @@ static struct bzd_region *take_ready(struct bzd_arena *arena) {
 void bzd_region_drop_ready(struct bzd_arena *arena) {
     while (arena->ready_count > 0)
         unmap_region(arena, take_ready(arena));
+    set_mapped_ahead(arena, NULL);
 }
 
 static unsigned map_flags(const struct bzd_arena *arena) {
@@ -205,8 +234,7 @@ struct bzd_region *bzd_region_create_large(struct bzd_arena *arena, size_t size)
 
 struct bzd_region *bzd_region_create_growable(struct bzd_arena *arena, size_t size, bool allows_huge) {
     enum { GROWTH_FACTOR = 4 };
-    /* A program's own `map` would have to provide the unused addresses as real memory. */
-    if (arena->env->map != blitzdb_env_default()->map || arena->large_count >= ALIGNED_MAX || sizeof size < 8)
+    if (!may_map_ahead(arena) || arena->large_count >= ALIGNED_MAX)
         return NULL;
     size = bzd_region_large_size(size);
     struct bzd_region *region =

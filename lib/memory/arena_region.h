@@ -37,6 +37,7 @@ enum {
     BZD_HUGE_FROM_REGIONS = 16,
     /** Near a memory limit, huge pages must be a smaller share of the arena. */
     BZD_HUGE_FROM_REGIONS_IF_FULL = 128,
+    BZD_BATCH_REGIONS = 16, /**< the regions with huge pages that are mapped together */
 };
 
 /** Ends a chain of freed blocks. */

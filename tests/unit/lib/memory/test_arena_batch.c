@@ -1,0 +1,61 @@
+/* With the default environment, regions with huge pages are cut from larger mappings. */
+#include <criterion/criterion.h>
+#include <string.h>
+#include <sys/mman.h>
+
+#include "memory/arena_region.h"
+
+enum { BLOCK_SIZE = 256 * 1024 };
+
+static struct bzd_arena arena;
+
+static void open_arena(void) {
+    cr_assert_eq(bzd_arena_init(&arena, blitzdb_env_default()), BLITZDB_OK);
+}
+
+TestSuite(arena_batch, .init = open_arena);
+
+/** Allocates and writes blocks until the arena has `count` regions. Returns the address of the last region.
+ */
+static uint8_t *grow_to(uint32_t count) {
+    bzd_ref ref = 0;
+    while (arena.region_count < count) {
+        cr_assert_eq(bzd_arena_alloc(&arena, BLOCK_SIZE, &ref), BLITZDB_OK);
+        memset(bzd_arena_at(&arena, ref), 1, 1);
+    }
+    return bzd_region_find(&arena, (uint32_t)(ref >> BZD_REF_OFFSET_BITS))->base;
+}
+
+static bool is_mapped(uint8_t *address) {
+    return msync(address, 1, MS_ASYNC) == 0;
+}
+
+Test(arena_batch, regions_follow_each_other_until_a_new_batch_begins) {
+    uint32_t count = BZD_HUGE_FROM_REGIONS + 1;
+    const uint8_t *first = grow_to(count);
+    for (size_t i = 1; i < BZD_BATCH_REGIONS; i++)
+        cr_assert_eq(grow_to(++count), first + i * BZD_REGION_SIZE);
+    cr_assert_null(arena.mapped_ahead);
+
+    const uint8_t *next = grow_to(++count);
+    cr_assert_eq(arena.mapped_ahead, next + BZD_REGION_SIZE);
+    cr_assert(bzd_arena_is_valid(&arena));
+    bzd_arena_deinit(&arena);
+}
+
+Test(arena_batch, deinit_unmaps_the_unused_regions) {
+    uint8_t *first = grow_to(BZD_HUGE_FROM_REGIONS + 1);
+    for (size_t i = 0; i < BZD_BATCH_REGIONS; i++)
+        cr_assert(is_mapped(first + i * BZD_REGION_SIZE));
+
+    bzd_arena_deinit(&arena);
+
+    for (size_t i = 0; i < BZD_BATCH_REGIONS; i++)
+        cr_assert_not(is_mapped(first + i * BZD_REGION_SIZE));
+}
+
+Test(arena_batch, a_small_arena_maps_nothing_ahead) {
+    (void)grow_to(BZD_HUGE_FROM_REGIONS);
+    cr_assert_null(arena.mapped_ahead);
+    bzd_arena_deinit(&arena);
+}
