@@ -357,3 +357,14 @@ Test(large_blocks, an_element_in_a_larger_block_can_be_moved) {
     bzd_heap_free_spares(heap, false);
     cr_assert_eq(heap_bytes(false), 0);
 }
+
+/* Otherwise every arena would have a partly filled run for every size. */
+Test(large_blocks, values_of_one_size_class_share_an_arena) {
+    unsigned used_arenas = 0;
+    for (int key = 0; key < 100; key++)
+        OK(blitzdb_set(db, &key, sizeof key, all(key), 10 * (size_t)KIB));
+
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
+        used_arenas += db->core->store.heap.arenas[i].used_bytes > 0;
+    cr_assert_eq(used_arenas, 1);
+}
