@@ -400,15 +400,23 @@ static int edit_copy(struct combining *job, const struct source *base) {
 /**
  * Looks up a few members if the caller counts only up to a small limit, because that is often enough and
  * costs less than comparing one page. Returns true if the limit was reached, and otherwise counts nothing.
+ *
+ * The members are spread over the set. A page keeps the order of insertion, so its first members are the
+ * oldest ones, which two sets often do not share.
  */
 static bool reaches_limit_early(struct combining *job) {
     enum { LIMIT_MAX = 4, LOOKUPS = 16 };
     const struct bzd_value *first = job->sources->value;
-    if (job->options.limit - 1 >= LIMIT_MAX || wants_members(job) || bzd_value_count(first) < 4 * LOOKUPS)
+    const uint64_t count = bzd_value_count(first);
+    if (job->options.limit - 1 >= LIMIT_MAX || wants_members(job) || count < 4 * LOOKUPS)
         return false;
-    if (bzd_rank_range_show(first, &(struct bzd_rank_range){.count = LOOKUPS}, sift, job) != ENOUGH)
-        job->length = 0;
-    return job->length > 0;
+    for (uint64_t i = 1; i <= LOOKUPS; i++) {
+        const struct bzd_rank_range member = {.rank = count * i / (LOOKUPS + 1), .count = 1};
+        if (bzd_rank_range_show(first, &member, sift, job) == ENOUGH)
+            return true;
+    }
+    job->length = 0;
+    return false;
 }
 
 /** Collects the members of an intersection or a difference. */

@@ -8,7 +8,7 @@
 
 enum { SOURCE_COUNT = 100, MEMBER_COUNT = 1000 };
 
-static unsigned searches;
+static unsigned searches, comparisons;
 
 const blitzdb_element *__real_bzd_sorted_set_look_up(const struct bzd_tree *trees, struct bzd_slice name,
                                                      struct bzd_found *found);
@@ -18,6 +18,16 @@ const blitzdb_element *__wrap_bzd_sorted_set_look_up(const struct bzd_tree *tree
                                                      struct bzd_found *found) {
     searches++;
     return __real_bzd_sorted_set_look_up(trees, name, found);
+}
+
+int __real_bzd_tree_compare(const struct bzd_tree *tree, const struct bzd_tree *other, bool wants_common,
+                            int (*see)(void *user, struct bzd_slice item), void *user);
+int __wrap_bzd_tree_compare(const struct bzd_tree *tree, const struct bzd_tree *other, bool wants_common,
+                            int (*see)(void *user, struct bzd_slice item), void *user);
+int __wrap_bzd_tree_compare(const struct bzd_tree *tree, const struct bzd_tree *other, bool wants_common,
+                            int (*see)(void *user, struct bzd_slice item), void *user) {
+    comparisons++;
+    return __real_bzd_tree_compare(tree, other, wants_common, see, user);
 }
 
 TestSuite(db_combine, .init = fixture_open, .fini = fixture_close);
@@ -231,6 +241,17 @@ Test(db_combine, counts_plain_sets_exactly_up_to_a_small_limit) {
     fill(2, 0, SIZE);
     for (uint64_t limit = 1; limit < 10; limit++)
         cr_assert_eq(count_common(0, limit), limit);
+}
+
+/* Each page of the first set begins with members that the second set lacks. */
+Test(db_combine, reaches_a_small_limit_without_comparing_pages) {
+    fill(0, 0, 8 * MEMBER_COUNT);
+    fill(2, 2 * MEMBER_COUNT, 11 * MEMBER_COUNT);
+
+    cr_assert_eq(count_common(0, 1), 1);
+    cr_assert_eq(comparisons, 0);
+    cr_assert_eq(count_common(0, 100), 100);
+    cr_assert_eq(comparisons, 1);
 }
 
 static uint64_t entry_bytes(void) {
