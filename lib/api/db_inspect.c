@@ -22,6 +22,7 @@ static blitzdb_status describe(const struct bzd_shard *shard, const uint8_t *blo
     bzd_value_of_entry(&value, shard->home, &entry);
     info_out->value_size = bzd_value_shown_count(&value);
     info_out->is_compact = bzd_tree_is_compact(value.trees);
+    info_out->is_intset = bzd_tree_is_intset(value.trees);
     bzd_plain_deinit(&plain);
     return BLITZDB_OK;
 }

@@ -191,7 +191,7 @@ const STRUCTURES = {
   blitzdb_scan_options: 'struct_size:u64 pattern:ptr pattern_size:u64 count:u64 flags:u32 reserved:u32',
   blitzdb_section_options: `struct_size:u64 keys:ptr key_count:u64 watches:ptr watch_count:u64 kind:u32 whole:u32`,
   blitzdb_key_info: `struct_size:u64 value_size:u64 memory_bytes:u64 expire_at_ms:i64 use:u32 reserved:u32
-    is_compact:u32 reserved2:u32`,
+    is_compact:u32 is_intset:u32`,
   blitzdb_stats_info: `struct_size:u64 keys:u64 keys_with_expiry:u64 memory_bytes:u64 entry_bytes:u64
     arena_bytes:u64 table_bytes:u64 log_buffer_bytes:u64 writes:u64 expired:u64 evicted:u64 log_position:u64
     written_position:u64 durable_position:u64 log_bytes:u64 syncs:u64 snapshots:u64 changes_since_snapshot:u64

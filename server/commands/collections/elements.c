@@ -167,8 +167,8 @@ static blitzdb_status run_step(struct bzs_call *call, uint32_t type, uint64_t le
     if (type != BLITZDB_TYPE_SET)
         return gather(*call, type, bzs_encoding_is_sorted(call, call->argv[1], type, (int64_t)length), scan);
 
-    /* Checking a set's encoding reads every member. One step returns all of most small sets, so the check is
-     * made only if members remain. */
+    /* Checking a set's encoding may read every member. One step returns all of most small sets, so the check
+     * is made only if members remain. */
     blitzdb_status status = gather(*call, type, false, scan);
 
     if (status != BLITZDB_OK || scan->cursor == 0 ||

@@ -68,10 +68,15 @@ static int find_text(void *has_text, const blitzdb_element *element) {
     return *(bool *)has_text;
 }
 
+/** Returns true if Redis would call a set an intset. The library stores only some such sets in that way. */
 static bool is_intset(struct bzs_call *call, struct bzs_slice key, int64_t length) {
+    blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
     bool has_text = false;
-    return length <= call->server->config->intset_length_max &&
-           blitzdb_collection_range(call->db, key.data, key.size, BLITZDB_TYPE_SET, NULL, find_text,
+    if (length > call->server->config->intset_length_max)
+        return false;
+    if (blitzdb_inspect(call->db, key.data, key.size, &info) == BLITZDB_OK && info.is_intset)
+        return true;
+    return blitzdb_collection_range(call->db, key.data, key.size, BLITZDB_TYPE_SET, NULL, find_text,
                                     &has_text, NULL) == BLITZDB_OK &&
            !has_text;
 }

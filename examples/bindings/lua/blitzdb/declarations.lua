@@ -42,7 +42,7 @@ typedef struct blitzdb_scan_options { size_t struct_size; const void *pattern; s
 typedef struct blitzdb_section_options { size_t struct_size; const blitzdb_key *keys; size_t key_count;
     blitzdb_watch *const *watches; size_t watch_count; uint32_t kind; uint32_t whole; } blitzdb_section_options;
 typedef struct blitzdb_key_info { size_t struct_size; uint64_t value_size; uint64_t memory_bytes;
-    int64_t expire_at_ms; uint32_t use; uint32_t reserved; uint32_t is_compact; uint32_t reserved2; } blitzdb_key_info;
+    int64_t expire_at_ms; uint32_t use; uint32_t reserved; uint32_t is_compact; uint32_t is_intset; } blitzdb_key_info;
 typedef struct blitzdb_stats_info { size_t struct_size; uint64_t keys; uint64_t keys_with_expiry;
     uint64_t memory_bytes; uint64_t entry_bytes; uint64_t arena_bytes; uint64_t table_bytes;
     uint64_t log_buffer_bytes; uint64_t writes; uint64_t expired; uint64_t evicted; uint64_t log_position;

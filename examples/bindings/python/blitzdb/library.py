@@ -130,7 +130,7 @@ class KeyInfo(ctypes.Structure):
         ("use", c_uint32),
         ("reserved", c_uint32),
         ("is_compact", c_uint32),
-        ("reserved2", c_uint32),
+        ("is_intset", c_uint32),
     ]
 
 

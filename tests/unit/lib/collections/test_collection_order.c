@@ -129,6 +129,22 @@ static uint64_t memory_of(const char *key) {
     return info.memory_bytes;
 }
 
+static bool is_intset(const char *key) {
+    blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
+    OK(blitzdb_inspect(db, T(key), &info));
+    return info.is_intset;
+}
+
+Test(order, inspecting_a_key_shows_an_intset) {
+    add_integers("set", SET, 400, -1, 400);
+    add_integers("list", LIST, 1, 1, 400);
+    cr_assert(is_intset("set") && !is_intset("list"));
+
+    OK(add(db, "set", SET, "text", 0));
+
+    cr_assert_not(is_intset("set"));
+}
+
 /* An intset is sorted, so it has to give way to a member that would break the insertion order. */
 Test(order, a_compact_set_of_integers_keeps_its_insertion_order) {
     add_integers("up", SET, 1, 1, 16);
