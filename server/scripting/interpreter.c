@@ -41,14 +41,12 @@ static void update_hook_interval(struct bzs_interpreter *interpreter) {
  * Sets the garbage collector's pause, which is the heap size at which a collection begins, in percent of the
  * live data. By default the heap doubles. The compiled scripts of a job queue take a few hundred kilobytes,
  * so that much garbage would pass through the processor's cache before any memory is reused. A heap of that
- * size is therefore collected sooner, unless the running script has enlarged it. That test is only an
- * estimate, because the heap's size at the start of a script includes garbage.
+ * size is therefore collected sooner.
  */
 static void update_collector_pause(struct bzs_interpreter *interpreter) {
     enum { DEFAULT_PAUSE = 200, SHORT_PAUSE = 130 };
-    enum { HEAP_BYTES_MIN = 160 * 1024, HEAP_BYTES_MAX = 640 * 1024, ADDED_BYTES_MAX = 32 * 1024 };
-    const bool is_short = interpreter->used >= HEAP_BYTES_MIN && interpreter->used <= HEAP_BYTES_MAX &&
-                          !exceeds(interpreter, ADDED_BYTES_MAX);
+    enum { HEAP_BYTES_MIN = 160 * 1024, HEAP_BYTES_MAX = 640 * 1024 };
+    const bool is_short = interpreter->used >= HEAP_BYTES_MIN && interpreter->used <= HEAP_BYTES_MAX;
     if (is_short != interpreter->has_short_pause)
         lua_gc(interpreter->lua, LUA_GCSETPAUSE, is_short ? SHORT_PAUSE : DEFAULT_PAUSE);
     interpreter->has_short_pause = is_short;
