@@ -208,6 +208,7 @@ static blitzdb_status lock_optimistic(struct bzd_section *section, const blitzdb
 static blitzdb_status admit(struct bzd_section *section) {
     if (section->kind == BLITZDB_SECTION_READS)
         return BLITZDB_OK;
+    bzd_store_prepare_if_asked(&section->core->store);
     blitzdb_status status = bzd_txn_log_admit(section->core);
     section->may_grow = status == BLITZDB_OK && bzd_evict_make_room(section->core, 0) == BLITZDB_OK;
     if (status == BLITZDB_OK && section->kind == BLITZDB_SECTION_GROWS && !section->may_grow)

@@ -209,10 +209,10 @@ static __attribute__((noinline)) void lock_outside(const blitzdb *db, struct bzd
     bzd_spot_lock_outside(db, key, bzd_rwlock_write_acquire, bzd_rwlock_write_release, spot_out);
 }
 
-/** Unlocks a shard after set_at(). */
+/** Unlocks a shard after set_at(). The fast path does not call bzd_admit(), so it prepares regions here. */
 static __attribute__((noinline)) void unlock_outside(const blitzdb *db, struct bzd_shard *shard) {
     bzd_rwlock_write_release(&shard->lock);
-    bzd_core_prepare_region(db->core, shard);
+    bzd_store_prepare_if_asked(&db->core->store);
 }
 
 /** Locks the key's shard, calls set_at() and unlocks the shard. The handle must not belong to a section. */

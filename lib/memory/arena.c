@@ -275,6 +275,7 @@ blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *re
         return BLITZDB_OK;
     if (!bzd_spin_mutex_try_acquire(&arena->mutex)) {
         bzd_arena_lock(arena);
+        arena->is_contended = true;
         bzd_arena_cache_start(arena);
     }
     blitzdb_status status = alloc_any(arena, size, ref_out);

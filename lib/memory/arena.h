@@ -75,11 +75,9 @@ struct bzd_arena {
     uint16_t spare_classes;
     /** Freeing leaves a few idle pages to maintenance. It is false unless the owner sets it. */
     bool keeps_idle_pages;
-    bool may_cache;      /**< See arena_cache.h. It is false unless the owner sets it. */
-    uint32_t page_parts; /**< the number of 4 KiB pages in a page of the system: 1, 4 or 16 */
-    /* These two flags change, but rarely, and most writes read them. */
-    _Atomic bool is_caching;   /**< It changes under `mutex`. */
-    _Atomic bool wants_region; /**< The arena should have another region ready. */
+    bool may_cache;          /**< See arena_cache.h. It is false unless the owner sets it. */
+    _Atomic bool is_caching; /**< Unlike its neighbors, it changes under `mutex`, but rarely. */
+    uint32_t page_parts;     /**< the number of 4 KiB pages in a page of the system: 1, 4 or 16 */
     /* written under `mutex`; a reader sees what the lock that gave it the reference ordered before */
     uint8_t **_Atomic bases;                                  /**< addresses of the regions, by index */
     struct bzd_arena_cache *_Atomic caches[BZD_ARENA_CACHES]; /**< by processor, or NULL; kept until deinit */
@@ -118,9 +116,13 @@ struct bzd_arena {
     /** The regions that bzd_arena_unlock() will unmap. The list is empty while the mutex is free. */
     struct bzd_region *destroyed;
     struct bzd_condition *call; /**< signalled when a region should be made ready, or NULL */
+    /** A contended arena without a `call` sets this flag instead. It is NULL unless the owner sets it. */
+    _Atomic bool *writer_request;
+    bool is_contended; /**< An allocation has had to wait for the mutex at some time. */
     /* atomic, for looking without a lock */
     _Atomic uint32_t drain;      /**< number of the present drain, 0: none */
     _Atomic uint32_t drains;     /**< number of the last one */
+    _Atomic bool wants_region;   /**< The arena should have another region ready. */
     _Atomic bool is_evacuating;  /**< see bzd_arena_begin_evacuation() */
     _Atomic uint8_t scarcity;    /**< ::bzd_scarcity */
     _Atomic uint64_t used_bytes; /**< blocks in use, rounded to their class */

@@ -449,12 +449,12 @@ static void look_ahead(struct bzd_arena *arena, enum bzd_region_use use) {
     uint32_t bit = UINT32_C(1) << use;
     arena->ready_until_ns = 0;
     arena->filling_uses = is_filling_up(arena, use) ? arena->filling_uses | bit : arena->filling_uses & ~bit;
-    if ((uint32_t)__builtin_popcount(arena->filling_uses) <= arena->ready_count ||
-        bzd_arena_wants_region(arena))
+    if ((uint32_t)__builtin_popcount(arena->filling_uses) <= arena->ready_count)
         return;
-    atomic_store_explicit(&arena->wants_region, true, memory_order_relaxed);
-    if (arena->call != NULL)
+    if (!atomic_exchange(&arena->wants_region, true) && arena->call != NULL)
         bzd_condition_signal_all(arena->call);
+    if (arena->call == NULL && arena->is_contended && arena->writer_request != NULL)
+        atomic_store(arena->writer_request, true);
 }
 
 void bzd_arena_set_call(struct bzd_arena *arena, struct bzd_condition *call) {

@@ -78,6 +78,7 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
          arenas++) {
         /* This leaves only one huge page partly filled, instead of four. */
         store->arenas[arenas].lender = &store->arenas[0];
+        store->arenas[arenas].writer_request = &store->wants_regions;
         store->arenas[arenas].spare_classes =
             arenas < BZD_ENTRY_ARENAS ? SPARE_ENTRY_CLASSES : BZD_ARENA_CLASSES;
         store->arenas[arenas].keeps_idle_pages = arenas >= BZD_ENTRY_ARENAS;
@@ -88,6 +89,13 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
     if (status != BLITZDB_OK)
         deinit_memory(store, arenas);
     return status;
+}
+
+void bzd_store_prepare_regions(struct bzd_store *store) {
+    if (store->wants_regions) /* A needless store would take the cache line from all readers. */
+        store->wants_regions = false;
+    for (unsigned i = 0; i < BZD_ARENAS; i++)
+        (void)bzd_arena_prepare(&store->arenas[i]);
 }
 
 void bzd_store_deinit(struct bzd_store *store) {

@@ -33,6 +33,8 @@ struct bzd_store {
     /* constant after init */
     const blitzdb_env *env;
     uint32_t shard_count;
+    /** An arena asks the writers for a region. Unlike its neighbors, this flag changes, but rarely. */
+    _Atomic bool wants_regions;
     struct bzd_shard *shards;
     struct bzd_shard **shard_at; /**< the address of each shard */
     void *shards_memory;
@@ -73,6 +75,18 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
                               bool counts_slots);
 /** Frees the store. No detached table may be left; see bzd_flush_free_all(). */
 void bzd_store_deinit(struct bzd_store *store);
+
+/** Calls bzd_arena_prepare() for all arenas. The caller holds no lock. */
+void bzd_store_prepare_regions(struct bzd_store *store);
+
+/**
+ * Lets a writer prepare regions if several threads allocate and no background thread does it. Otherwise one
+ * writer would fault in a huge page under its locks, and the others would wait. The caller holds no lock.
+ */
+static inline void bzd_store_prepare_if_asked(struct bzd_store *store) {
+    if (atomic_load_explicit(&store->wants_regions, memory_order_relaxed))
+        bzd_store_prepare_regions(store);
+}
 
 /** Returns a number that changes whenever the keyspace map does. */
 static inline __attribute__((always_inline)) uint64_t bzd_store_map_version(const struct bzd_store *store) {

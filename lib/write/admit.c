@@ -28,6 +28,7 @@ blitzdb_status bzd_admit(const blitzdb *db, size_t growth) {
     blitzdb_status status = bzd_txn_log_admit(db->core);
     if (status != BLITZDB_OK)
         return status;
+    bzd_store_prepare_if_asked(&db->core->store);
     status = bzd_evict_make_room(db->core, growth);
     /* A write that only frees memory or sets an expiry is never refused for lack of memory. */
     return growth == 0 ? BLITZDB_OK : status;

@@ -273,16 +273,6 @@ void bzd_core_report_expired(struct bzd_core *core, struct bzd_shard *shard, uns
  */
 void bzd_core_free_detached(struct bzd_core *core);
 
-/**
- * Prepares the next region of a shard's arena after a write, if several threads write and there is no
- * background thread to do it. Otherwise a writer would touch the huge page first under its locks, and all
- * other writers would wait for the page fault. The caller holds no lock.
- */
-static inline void bzd_core_prepare_region(const struct bzd_core *core, const struct bzd_shard *shard) {
-    if (bzd_arena_wants_region(shard->arena) && !core->has_thread && shard->arena->is_caching)
-        (void)bzd_arena_prepare(shard->arena);
-}
-
 /** Returns a pseudorandom number, which is the hash of a counter under the database's secret key. */
 static inline uint64_t bzd_random(struct bzd_core *core) {
     uint64_t count = atomic_fetch_add_explicit(&core->random, 1, memory_order_relaxed);

@@ -144,8 +144,6 @@ static bool end(struct direct_write *write, const struct bzd_entry *next, bool h
     else
         bzd_shard_drop_entry(spot->shard, ref);
     bzd_spot_unlock(db, spot->shard, bzd_rwlock_write_release);
-    if (ref != 0 && db->section == NULL)
-        bzd_core_prepare_region(db->core, spot->shard);
     if (position != 0)
         write->status = bzd_txn_log_settle(
             db->core, position, durability != BLITZDB_DURABILITY_DEFAULT ? durability : db->durability);

@@ -227,7 +227,5 @@ blitzdb_status bzd_striped_end(struct bzd_txn *txn, blitzdb_status status, unsig
     if (!txn->published && bzd_txn_has_changes(txn))
         status = commit_or_abort(txn, status);
     release_stripes(txn);
-    if (txn->count > 0)
-        bzd_core_prepare_region(txn->core, txn->txn_keys->shard);
     return status == BLITZDB_OK ? bzd_txn_settle(txn, durability) : status;
 }

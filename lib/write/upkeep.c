@@ -17,12 +17,6 @@ enum {
     COMPRESSION_PAUSE_NS = EXPIRY_PAUSE_MS * 1000000,
 };
 
-/** Maps memory ahead of the writes that will need it; see bzd_arena_prepare(). */
-static void prepare_memory(struct bzd_core *core) {
-    for (unsigned i = 0; i < BZD_ARENAS; i++)
-        (void)bzd_arena_prepare(&core->store.arenas[i]);
-}
-
 static bool wants_memory(const struct bzd_core *core) {
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         if (bzd_arena_wants_region(&core->store.arenas[i]))
@@ -75,7 +69,7 @@ struct long_work {
 /** What must not wait for the end of a snapshot that the pump itself writes. */
 static void do_due_work(void *user) {
     struct long_work *work = user;
-    prepare_memory(work->core);
+    bzd_store_prepare_regions(&work->core->store);
     bzd_retention_maintain(&work->core->checkpoint.retention);
     (void)bzd_txn_log_sync_if_due(work->core); /* its status is the log's */
     if (bzd_ms_since(work->core, work->expired_ns) >= EXPIRY_PAUSE_MS && !bzd_expire_round(work->core))
@@ -105,7 +99,7 @@ static uint32_t pause_ms(const struct bzd_core *core) {
 
 /** Does one round. If the sweep is not due, the round only checks whether it has become urgent. */
 static blitzdb_status do_round(struct bzd_core *core, bool is_sweep_due, uint32_t *next_ms_out) {
-    prepare_memory(core);
+    bzd_store_prepare_regions(&core->store);
     bzd_retention_maintain(&core->checkpoint.retention);
     blitzdb_status status = bzd_txn_log_sync_if_due(core);
     bool busy =
@@ -140,7 +134,7 @@ static bool pace_compression(struct bzd_core *core, bool was_paced) {
         return false;
     bzd_thread_yield(); /* A thread that waits for this processor would otherwise wait for the next tick. */
     choose_call(core, &core->compression_pace.hurry); /* An arena that needs a region ends the pause. */
-    prepare_memory(core);
+    bzd_store_prepare_regions(&core->store);
     if (was_paced)
         bzd_pace_step(&core->compression_pace);
     else
