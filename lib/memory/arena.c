@@ -288,6 +288,16 @@ blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *re
     return status;
 }
 
+bool bzd_arena_alloc_in_run(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
+    if (size > SMALL_MAX || atomic_load_explicit(&arena->used_bytes, memory_order_relaxed) == 0)
+        return false;
+    bzd_arena_lock(arena);
+    bool is_allocated = arena->partial_runs[bzd_class_of(size)] != 0 &&
+                        bzd_arena_alloc_locked(arena, size, ref_out) == BLITZDB_OK;
+    bzd_arena_unlock(arena);
+    return is_allocated;
+}
+
 blitzdb_status bzd_arena_lend(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     BZD_ASSERT(size >= BZD_LEND_MIN && size <= BZD_LEND_MAX && (size & (size - 1)) == 0);
     unsigned span;

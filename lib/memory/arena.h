@@ -143,6 +143,8 @@ void bzd_arena_deinit(struct bzd_arena *arena);
  * than a region is a new mapping, and so consists of zeros.
  */
 blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
+/** Allocates a block only if a run of its class has room, and returns whether it did. */
+bool bzd_arena_alloc_in_run(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
 /**
  * Allocates a block with a mapping of its own, in which bzd_arena_grow() can extend it. Returns false if the
  * block is too small for that, or if there is no memory. The caller then uses bzd_arena_alloc(). With

@@ -47,23 +47,31 @@ void bzd_heap_deinit(struct bzd_heap *heap) {
 }
 
 /**
- * Returns the arena for a block, which for a small one is the arena of its home. An arena cuts blocks of one
- * size class from a *run*, and runs of large blocks take much memory. Each of these classes therefore has its
- * runs in a single arena, so that few runs are partly filled. Under a memory limit, the blocks that are too
- * large for a class share an arena too.
+ * Allocates a large block, and may change `*arena` for that. An arena cuts blocks of one size class from a
+ * *run*, and runs of large blocks take much memory. Each class therefore starts its runs in a single arena,
+ * so that few runs are partly filled.
+ *
+ * Under a memory limit that is arena 0 for all sizes, so that one class can reuse the pages that another has
+ * freed. Runs that were started before the limit was set are filled first. Otherwise their free blocks would
+ * be wasted until a compaction pass over all keys.
  */
-static unsigned choose_arena(const struct bzd_heap *heap, unsigned home_arena, size_t size) {
-    if (size <= LARGE_BLOCK_MIN)
-        return home_arena;
+static blitzdb_status alloc_large_block(struct bzd_heap *heap, size_t size, unsigned *arena,
+                                        bzd_ref *ref_out) {
     if (size <= BZD_CLASS_SIZE_MAX)
-        return bzd_class_of(size) % BZD_HEAP_ARENAS;
-    return heap->arenas[home_arena].scarcity == BZD_UNLIMITED ? home_arena : 0;
+        *arena = bzd_class_of(size) % BZD_HEAP_ARENAS;
+    if (heap->arenas[*arena].scarcity != BZD_UNLIMITED) {
+        if (*arena > 0 && bzd_arena_alloc_in_run(&heap->arenas[*arena], size, ref_out))
+            return BLITZDB_OK;
+        *arena = 0;
+    }
+    return bzd_arena_alloc(&heap->arenas[*arena], size, ref_out);
 }
 
 void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref *ref_out) {
     bzd_ref ref;
-    arena = choose_arena(heap, arena, size);
-    if (bzd_arena_alloc(&heap->arenas[arena], size, &ref) != BLITZDB_OK)
+    blitzdb_status status = size > LARGE_BLOCK_MIN ? alloc_large_block(heap, size, &arena, &ref)
+                                                   : bzd_arena_alloc(&heap->arenas[arena], size, &ref);
+    if (status != BLITZDB_OK)
         return NULL;
     *ref_out = ref | (bzd_ref)arena << BZD_HEAP_ARENA_SHIFT;
     struct bzd_head *head = bzd_heap_head(heap, *ref_out);

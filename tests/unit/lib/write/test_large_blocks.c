@@ -368,3 +368,14 @@ Test(large_blocks, values_of_one_size_class_share_an_arena) {
         used_arenas += db->core->store.heap.arenas[i].used_bytes > 0;
     cr_assert_eq(used_arenas, 1);
 }
+
+/* One size can then reuse the pages that another size has freed. */
+Test(large_blocks, under_a_limit_all_size_classes_share_an_arena) {
+    const struct bzd_arena *arenas = db->core->store.heap.arenas;
+    OK(blitzdb_set_memory_limit(db, 100 * (uint64_t)MIB, BLITZDB_EVICTION_NONE));
+    for (int key = 0; key < 100; key++)
+        OK(blitzdb_set(db, &key, sizeof key, all(key), 5 * (size_t)KIB + 300 * (size_t)key));
+
+    for (unsigned i = 1; i < BZD_HEAP_ARENAS; i++)
+        cr_assert_eq(arenas[i].used_bytes, 0);
+}
