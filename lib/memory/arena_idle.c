@@ -122,7 +122,7 @@ static void drop_ready_if_unused(struct bzd_arena *arena) {
         arena->ready_until_ns = now_ns + READY_NS;
     if (now_ns < arena->ready_until_ns)
         return;
-    bzd_region_drop_ready(arena);
+    bzd_region_drop_unused(arena);
     arena->ready_was_useless = true;
 }
 
@@ -157,7 +157,7 @@ uint64_t bzd_arena_discard_idle(struct bzd_arena *arena, uint64_t wanted) {
     bzd_arena_lock(arena);
     if (!bzd_arena_wants_huge_pages(arena)) {
         bytes = arena->ready_count * bzd_region_ready_size();
-        bzd_region_drop_ready(arena);
+        bzd_region_drop_unused(arena);
     }
     for (uint32_t i = 1;
          i < arena->index_end && bytes < wanted && arena->idle_bytes > arena->used_bytes >> SEARCH_SHIFT;

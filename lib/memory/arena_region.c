@@ -120,6 +120,11 @@ static void destroy_header(const struct bzd_arena *arena, struct bzd_region *reg
         bzd_free(arena->env, region);
 }
 
+/** Returns false for a program's own `map`, which would have to provide unused addresses as real memory. */
+static bool may_map_ahead(const struct bzd_arena *arena) {
+    return arena->env->map == blitzdb_env_default()->map && sizeof(size_t) >= 8;
+}
+
 /** Sets `mapped_ahead`, and unmaps the rest of the batch to which it pointed. `next` may be a batch's end. */
 static void set_mapped_ahead(struct bzd_arena *arena, uint8_t *next) {
     uint8_t *rest = atomic_exchange(&arena->mapped_ahead, (uintptr_t)next % BATCH_SIZE != 0 ? next : NULL);
@@ -133,17 +138,14 @@ static void set_mapped_ahead(struct bzd_arena *arena, uint8_t *next) {
  * fault of a huge page can take milliseconds.
  */
 static uint8_t *take_from_batch(struct bzd_arena *arena) {
+    if (!may_map_ahead(arena) || arena->env->unmap != blitzdb_env_default()->unmap)
+        return NULL; /* A program's own `unmap` expects whole mappings. */
     uint8_t *base = atomic_exchange(&arena->mapped_ahead, NULL);
     if (base == NULL)
-        base = bzd_mapping_create(BATCH_SIZE, BATCH_SIZE, BLITZDB_MAP_HUGE);
+        base = bzd_mapping_create(BATCH_SIZE, BATCH_SIZE, BLITZDB_MAP_HUGE | BZD_MAP_AHEAD);
     if (base != NULL)
         set_mapped_ahead(arena, base + BZD_REGION_SIZE);
     return base;
-}
-
-/** Returns false for a program's own `map`, which would have to provide unused addresses as real memory. */
-static bool may_map_ahead(const struct bzd_arena *arena) {
-    return arena->env->map == blitzdb_env_default()->map && sizeof(size_t) >= 8;
 }
 
 /** Maps a region that is not entered yet; NULL: no memory. Needs no mutex. */
@@ -155,7 +157,7 @@ static struct bzd_region *map_region(struct bzd_arena *arena, size_t size, bool 
     if (region == NULL)
         return NULL;
     region->size = region->mapped_size = size;
-    region->base = is_huge && !is_large && may_map_ahead(arena) ? take_from_batch(arena) : NULL;
+    region->base = is_huge && !is_large ? take_from_batch(arena) : NULL;
     if (region->base == NULL)
         region->base = arena->env->map(arena->env->user, size, alignment, flags);
     if (region->base != NULL)
@@ -194,7 +196,7 @@ static struct bzd_region *take_ready(struct bzd_arena *arena) {
     return arena->ready[--arena->ready_count];
 }
 
-void bzd_region_drop_ready(struct bzd_arena *arena) {
+void bzd_region_drop_unused(struct bzd_arena *arena) {
     while (arena->ready_count > 0)
         unmap_region(arena, take_ready(arena));
     set_mapped_ahead(arena, NULL);
@@ -210,8 +212,8 @@ static struct bzd_region *create_region(struct bzd_arena *arena, size_t size, bo
     struct bzd_region *region = is_large ? NULL : take_ready(arena);
     if (region == NULL)
         region = map_region(arena, size, is_large, flags);
-    if (region == NULL && arena->ready_count > 0) {
-        bzd_region_drop_ready(arena); /* This may free the memory that was missing. */
+    if (region == NULL && (arena->ready_count > 0 || arena->mapped_ahead != NULL)) {
+        bzd_region_drop_unused(arena); /* This may free the memory that was missing. */
         region = map_region(arena, size, is_large, flags);
     }
     if (region == NULL || enter_mapped(arena, region))
@@ -308,7 +310,7 @@ void bzd_region_destroy(struct bzd_arena *arena, struct bzd_region *region) {
 }
 
 void bzd_region_destroy_all(struct bzd_arena *arena) {
-    bzd_region_drop_ready(arena);
+    bzd_region_drop_unused(arena);
     for (uint32_t index = 1; index < arena->index_end; index++) {
         struct bzd_region *region = bzd_region_find(arena, index);
         if (region != NULL && region->pin_count > 0)

@@ -37,7 +37,7 @@ enum {
     BZD_HUGE_FROM_REGIONS = 16,
     /** Near a memory limit, huge pages must be a smaller share of the arena. */
     BZD_HUGE_FROM_REGIONS_IF_FULL = 128,
-    BZD_BATCH_REGIONS = 16, /**< the regions with huge pages that are mapped together */
+    BZD_BATCH_REGIONS = 8, /**< the regions with huge pages that are mapped together */
 };
 
 /** Ends a chain of freed blocks. */
@@ -152,8 +152,8 @@ void bzd_region_discard_tail(struct bzd_arena *arena, struct bzd_region *region,
                              size_t offset);
 /** Gives surplus idle pages back, first in this region and then in a few others, which take turns. */
 void bzd_region_trim(struct bzd_arena *arena, struct bzd_region *region);
-/** Unmaps the regions that were made ready. */
-void bzd_region_drop_ready(struct bzd_arena *arena);
+/** Unmaps the regions that were made ready, and the rest of the current batch. */
+void bzd_region_drop_unused(struct bzd_arena *arena);
 /** Marks bytes of a run as about to be used, together with the system pages that contain them. */
 void bzd_region_touch(struct bzd_arena *arena, struct bzd_region *region, size_t offset, size_t size);
 

@@ -16,17 +16,19 @@
  * space.
  */
 enum { BZD_MAP_RESERVE = 1 << 8 };
+/** This flag maps usable memory before it is needed. It also fails if the address space is limited. */
+enum { BZD_MAP_AHEAD = 1 << 9 };
 
 /** Returns the size of a page in bytes, which is a power of two and at least 4096. */
 size_t bzd_page_size(void);
 
 /**
  * Maps at least `size` zeroed bytes at a multiple of `alignment`, which is a power of two. `flags` are
- * ::blitzdb_map_flags or ::BZD_MAP_RESERVE. Returns NULL if the system has no memory or allows no more
+ * ::blitzdb_map_flags or those above. Returns NULL if the system has no memory or allows no more
  * mappings.
  */
 void *bzd_mapping_create(size_t size, size_t alignment, unsigned flags);
-/** Unmaps a whole mapping. */
+/** Unmaps a whole mapping, or some pages of a ::BZD_MAP_AHEAD mapping. */
 void bzd_mapping_destroy(void *memory, size_t size);
 /**
  * Releases the pages that lie completely within a range. Afterwards each byte of the range is either zero or

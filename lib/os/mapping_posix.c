@@ -96,8 +96,10 @@ static void *map_aligned(size_t size, size_t alignment, int protection) {
 void *bzd_mapping_create(size_t size, size_t alignment, unsigned flags) {
     const size_t whole = whole_pages(size);
     const bool reserves = (flags & BZD_MAP_RESERVE) != 0;
+    const bool is_optional = (flags & (BZD_MAP_RESERVE | BZD_MAP_AHEAD)) != 0;
     struct rlimit limit;
-    if (whole < size || (reserves && (getrlimit(RLIMIT_AS, &limit) != 0 || limit.rlim_cur != RLIM_INFINITY)))
+    if (whole < size ||
+        (is_optional && (getrlimit(RLIMIT_AS, &limit) != 0 || limit.rlim_cur != RLIM_INFINITY)))
         return NULL;
     void *memory = map_aligned(whole, alignment, reserves ? PROT_NONE : PROT_READ | PROT_WRITE);
     if (memory == NULL)

@@ -2,6 +2,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 
 #include "memory/arena_region.h"
 
@@ -56,6 +57,34 @@ Test(arena_batch, deinit_unmaps_the_unused_regions) {
 
 Test(arena_batch, a_small_arena_maps_nothing_ahead) {
     (void)grow_to(BZD_HUGE_FROM_REGIONS);
+    cr_assert_null(arena.mapped_ahead);
+    bzd_arena_deinit(&arena);
+}
+
+/* The limit is far above what even a sanitizer maps. Each test has a process of its own. */
+Test(arena_batch, nothing_is_mapped_ahead_under_a_limit_on_addresses) {
+    struct rlimit limit;
+    cr_assert_eq(getrlimit(RLIMIT_AS, &limit), 0);
+    limit.rlim_cur = (rlim_t)1 << 62;
+    cr_assert_eq(setrlimit(RLIMIT_AS, &limit), 0);
+
+    (void)grow_to(BZD_HUGE_FROM_REGIONS + 1);
+
+    cr_assert_null(arena.mapped_ahead);
+    bzd_arena_deinit(&arena);
+}
+
+static void own_unmap(void *user, void *memory, size_t size) {
+    blitzdb_env_default()->unmap(user, memory, size);
+}
+
+Test(arena_batch, nothing_is_mapped_ahead_for_a_program_that_unmaps) {
+    blitzdb_env env = *blitzdb_env_default();
+    env.unmap = own_unmap;
+    arena.env = &env;
+
+    (void)grow_to(BZD_HUGE_FROM_REGIONS + 1);
+
     cr_assert_null(arena.mapped_ahead);
     bzd_arena_deinit(&arena);
 }
