@@ -76,7 +76,8 @@ typedef struct blitzdb_key_info {
     uint32_t use;          /**< 0 to 3, more for a key that is used more; see blitzdb_inspect() */
     uint32_t reserved;     /**< zero */
     uint32_t is_compact;   /**< 1 for a compact hash or set; see blitzdb_set_compact_limit(). Since 0.1.2 */
-    uint32_t is_intset;    /**< 1 for a set that is stored as an array of integers. Since 0.1.2 */
+    uint32_t is_intset;    /**< 1 for a set that is stored as an array of integers. Some sets of integers are
+                              stored like other sets, and have 0. Since 0.1.2 */
 } blitzdb_key_info;
 
 /** Initializer for blitzdb_key_info. */

@@ -50,6 +50,7 @@ static blitzdb_status stage_patches(const struct hll_write *write, struct bzd_pa
  */
 static blitzdb_status stage_growth(const struct hll_write *write, const uint8_t *stored) {
     const struct bzd_hll *hll = &write->hll;
+    BZD_ASSERT(hll->changed_at < hll->size);
     const size_t head_at = bzd_differences_skip(stored, hll->bytes, 0, BZD_HLL_HEAD_SIZE);
     struct bzd_patch patches[] = {
         {head_at, {hll->bytes + head_at, BZD_HLL_HEAD_SIZE - head_at}},

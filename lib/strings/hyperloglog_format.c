@@ -110,32 +110,32 @@ static bool runs_are_whole(const uint8_t *bytes, size_t size, struct bzd_hll_pos
     return at == size && count == BLITZDB_HYPERLOGLOG_REGISTERS;
 }
 
-/** Validates a HyperLogLog. If it is sparse, `passed_out` receives a position before register `index`. */
-static blitzdb_status check_and_pass(const uint8_t *bytes, size_t size, unsigned index,
-                                     struct bzd_hll_position *passed_out) {
+/** Validates a HyperLogLog. If it is sparse, `position_out` receives a position before register `index`. */
+static blitzdb_status check_and_seek(const uint8_t *bytes, size_t size, unsigned index,
+                                     struct bzd_hll_position *position_out) {
     if (size < BZD_HLL_HEAD_SIZE || memcmp(bytes, "HYLL", 4) != 0 || bytes[HLL_ENCODING_AT] > HLL_SPARSE)
         return BLITZDB_NOT_A_HYPERLOGLOG;
     if (bytes[HLL_ENCODING_AT] == HLL_DENSE)
         return size == HLL_DENSE_SIZE ? BLITZDB_OK : BLITZDB_NOT_A_HYPERLOGLOG;
-    *passed_out = index > 0 ? skip_runs(bytes, size, first_run, index) : first_run;
-    return runs_are_whole(bytes, size, *passed_out) ? BLITZDB_OK : BLITZDB_DAMAGED_VALUE;
+    *position_out = index > 0 ? skip_runs(bytes, size, first_run, index) : first_run;
+    return runs_are_whole(bytes, size, *position_out) ? BLITZDB_OK : BLITZDB_DAMAGED_VALUE;
 }
 
 blitzdb_status bzd_hll_check(const uint8_t *bytes, size_t size) {
     struct bzd_hll_position unused;
-    return check_and_pass(bytes, size, 0, &unused);
+    return check_and_seek(bytes, size, 0, &unused);
 }
 
 blitzdb_status bzd_hll_decode(struct bzd_hll *hll, const uint8_t *bytes, size_t size,
                               const struct bzd_slice *next_element) {
-    struct bzd_hll_position passed = first_run;
+    struct bzd_hll_position position = first_run;
     const unsigned index = next_element != NULL ? register_of(*next_element).index : 0;
-    const blitzdb_status status = check_and_pass(bytes, size, index, &passed);
+    const blitzdb_status status = check_and_seek(bytes, size, index, &position);
     if (status == BLITZDB_OK) {
         hll->bytes = bytes;
         hll->size = size;
         hll->changed_at = SIZE_MAX;
-        hll->search_from = passed;
+        hll->search_from = position;
     }
     return status;
 }
@@ -274,6 +274,7 @@ static bool raise_register(struct bzd_hll *hll, struct bzd_hll_position *from, u
 bool bzd_hll_add(struct bzd_hll *hll, struct bzd_slice element) {
     const struct hll_register wanted = register_of(element);
     struct bzd_hll_position from = hll->search_from;
+    BZD_ASSERT(from.index <= wanted.index);
     hll->search_from = first_run;
     bool has_changed = raise_register(hll, &from, wanted.index, wanted.value);
     if (has_changed)
