@@ -117,9 +117,9 @@ typedef struct blitzdb_env {
  * @brief Returns the POSIX environment: malloc, mmap, getrandom, clock_gettime and files opened
  * close-on-exec.
  *
- * With its `map` and `unmap`, a database of over 32 MiB maps up to 112 MiB before it needs them. They count
- * as virtual size, but take no memory unless the process has locked its pages. Nothing is mapped in advance
- * under RLIMIT_AS.
+ * With this table's `map` and `unmap`, a database of over 32 MiB maps up to 112 MiB of addresses in advance.
+ * These addresses count as virtual size, but take no memory unless the process has locked its pages. Nothing
+ * is mapped in advance under RLIMIT_AS.
  *
  * @return a constant table that lives as long as the library.
  * @par Threads

@@ -116,7 +116,7 @@ struct bzd_arena {
     /** The regions that bzd_arena_unlock() will unmap. The list is empty while the mutex is free. */
     struct bzd_region *destroyed;
     struct bzd_condition *call; /**< signalled when a region should be made ready, or NULL */
-    /** A contended arena without a `call` sets this flag instead. It is NULL unless the owner sets it. */
+    /** If `call` is NULL, a contended arena sets this flag to ask a writer for the region. It may be NULL. */
     _Atomic bool *writer_request;
     bool is_contended; /**< An allocation has had to wait for the mutex at some time. */
     /* atomic, for looking without a lock */

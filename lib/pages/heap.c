@@ -51,9 +51,9 @@ void bzd_heap_deinit(struct bzd_heap *heap) {
  * *run*, and runs of large blocks take much memory. Each class therefore starts its runs in a single arena,
  * so that few runs are partly filled.
  *
- * Under a memory limit that is arena 0 for all sizes, so that one class can reuse the pages that another has
- * freed. Runs that were started before the limit was set are filled first. Otherwise their free blocks would
- * be wasted until a compaction pass over all keys.
+ * Under a memory limit, all classes start their runs in arena 0, so that one class can reuse the pages that
+ * another has freed. Runs that were started before the limit was set are filled first. Otherwise their free
+ * blocks would be wasted until a compaction pass over all keys.
  */
 static blitzdb_status alloc_large_block(struct bzd_heap *heap, size_t size, unsigned *arena,
                                         bzd_ref *ref_out) {

@@ -32,8 +32,10 @@ struct bzd_hll {
     const uint8_t *bytes;
     size_t size;
     size_t sparse_size_max; /**< the HyperLogLog becomes dense instead of growing beyond this size */
-    /** The offset of the first run that has changed since decoding, or SIZE_MAX. A conversion changes all
-     * runs. */
+    /**
+     * The byte offset of the first run that has changed since decoding, or SIZE_MAX if none has. Converting
+     * to the dense encoding changes all runs.
+     */
     size_t changed_at;
     struct bzd_hll_position search_from; /**< where the next bzd_hll_add() begins to look for its register */
     uint8_t own[BZD_HLL_HEAD_SIZE + 2 * BLITZDB_HYPERLOGLOG_REGISTERS];

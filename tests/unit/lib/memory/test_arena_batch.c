@@ -1,10 +1,13 @@
 /* With the default environment, regions with huge pages are cut from larger mappings. */
 #include <criterion/criterion.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 
 #include "memory/arena_region.h"
+#include "os/mapping.h"
 
 enum { BLOCK_SIZE = 256 * 1024 };
 
@@ -70,6 +73,31 @@ Test(arena_batch, nothing_is_mapped_ahead_under_a_limit_on_addresses) {
 
     (void)grow_to(BZD_HUGE_FROM_REGIONS + 1);
 
+    cr_assert_null(arena.mapped_ahead);
+    bzd_arena_deinit(&arena);
+}
+
+static rlim_t virtual_size(void) {
+    char text[32];
+    FILE *file = fopen("/proc/self/statm", "r");
+    cr_assert(file != NULL && fgets(text, sizeof text, file) != NULL);
+    cr_assert_eq(fclose(file), 0);
+    return strtoull(text, NULL, 10) * bzd_page_size();
+}
+
+/* The limit is set after the batch was mapped, and leaves room for only half of the block. */
+Test(arena_batch, the_rest_of_a_batch_is_given_up_for_a_large_block) {
+    enum { LARGE_SIZE = 4 * BZD_REGION_SIZE };
+    struct rlimit before;
+    bzd_ref ref;
+    (void)grow_to(BZD_HUGE_FROM_REGIONS + 1);
+    cr_assert_eq(getrlimit(RLIMIT_AS, &before), 0);
+    cr_assert_eq(setrlimit(RLIMIT_AS, &(struct rlimit){virtual_size() + LARGE_SIZE / 2, before.rlim_max}), 0);
+
+    const blitzdb_status status = bzd_arena_alloc(&arena, LARGE_SIZE, &ref);
+
+    cr_assert_eq(setrlimit(RLIMIT_AS, &before), 0);
+    cr_assert_eq(status, BLITZDB_OK);
     cr_assert_null(arena.mapped_ahead);
     bzd_arena_deinit(&arena);
 }

@@ -60,6 +60,7 @@ Test(hyperloglog, estimates) {
 /* The shortcuts of an add must give the same bytes as an add that searches from the first run. */
 Test(hyperloglog, add_after_decoding_for_the_element) {
     static struct bzd_hll stored;
+    unsigned shortcuts = 0;
     bzd_hll_init(&stored, 3000);
     bzd_hll_init(&other, 3000);
     for (unsigned i = 0; i < 2000; i += 2) {
@@ -67,6 +68,7 @@ Test(hyperloglog, add_after_decoding_for_the_element) {
         const struct bzd_slice first = {&numbers[0], sizeof i}, second = {&numbers[1], sizeof i};
         bzd_hll_init(&hll, 3000);
         cr_assert_eq(bzd_hll_decode(&hll, stored.bytes, stored.size, &first), BLITZDB_OK);
+        shortcuts += hll.search_from.index > 0;
         cr_assert_eq(bzd_hll_add(&hll, first), bzd_hll_add(&other, first));
         cr_assert_eq(bzd_hll_add(&hll, second), bzd_hll_add(&other, second));
         cr_assert_eq(hll.size, other.size);
@@ -80,6 +82,7 @@ Test(hyperloglog, add_after_decoding_for_the_element) {
         stored.size = hll.size;
     }
     cr_assert_not(bzd_hll_is_sparse(stored.bytes));
+    cr_assert_gt(shortcuts, 500, "most adds to the sparse form start after the first run");
 }
 
 /* The second byte of a long run of zeros can look like any kind of run, so all lengths of gaps are tried. */
