@@ -91,23 +91,26 @@ def the_last_member_names_its_full_disk(options):
 
 
 def an_unfinished_snapshot_makes_room_for_the_log(options):
-    """The leader cannot finish a snapshot that contains an uncommitted write, and it logs that write only after the
-    previous one is committed.
+    """The leader cannot finish a snapshot that contains an uncommitted write. Normally it logs the second write only
+    after the first is committed, and that write meets the full disk. If the round trip is long, as on a busy machine,
+    it logs each write at once, and the third write meets the full disk.
     """
     with Group(options.server, size=2, election_ms=10000, member=DiskMember) as group, contextlib.ExitStack() as stack:
         leader, [follower] = group.leader(), group.followers()
         draft = os.path.join(leader.data, "group", "image.draft")
-        first, second = (stack.enter_context(contextlib.closing(leader.client())) for _ in range(2))
+        first, second, third = (stack.enter_context(contextlib.closing(leader.client())) for _ in range(3))
         load(leader, 6)
         follower.pause()
-        first.connection.sendall(encode("SET", "sent", 1))
+        first.connection.sendall(encode("SET", "first", 1))
         until(lambda: leader.peers()[follower.address]["lag_bytes"] != "0", "the first write is in the log")
         written = leader.said().count("snapshot: written")
-        second.connection.sendall(encode("SET", "unsent", LARGE) + encode("BGSAVE"))
+        second.connection.sendall(encode("SET", "second", LARGE) + encode("BGSAVE"))
         # If the disk were filled earlier, the snapshot would fail by itself, before the log needs its space.
         until(lambda: leader.said().count("snapshot: written") > written, "the snapshot's data is written")
         expect(os.path.getsize(draft) > 7 * MIB, "the unfinished snapshot is on disk")
         fill(leader.disk)
+        third.connection.sendall(encode("SET", "third", LARGE))
+        until(lambda: leader.info("keyspace")["db0"].startswith("keys=9,"), "the leader has run the third write")
         follower.resume()
         until(lambda: "has free space again" in leader.said(), "the member discards the snapshot and continues")
 
