@@ -1,5 +1,7 @@
 #include "store/patched.h"
 
+#include "base/invariant.h"
+
 static bool rewrite(struct bzd_shard *shard, bzd_ref ref, struct bzd_patch patch, size_t size, bool must) {
     const uint8_t *entry = bzd_arena_at(shard->arena, ref);
     struct bzd_guard *guard = bzd_shard_guards(shard, ref) ? shard->observers->guard : NULL;
@@ -30,12 +32,18 @@ void bzd_patched_revert(struct bzd_shard *shard, bzd_ref ref, const struct bzd_u
 
 static blitzdb_status make_inline(struct bzd_shard *shard, struct bzd_entry entry, struct bzd_patch patch,
                                   bzd_ref *ref_out) {
-    uint8_t string[BZD_INLINE_STRING_MAX];
-    if (entry.value.size > 0)
-        memcpy(string, entry.value.data, entry.value.size);
-    bzd_patch_write(string, entry.value.size, patch);
-    entry.value = bzd_slice_of(string, bzd_patched_size(entry.value.size, patch));
-    return bzd_shard_make_entry(shard, &entry, ref_out);
+    const struct bzd_slice old = entry.value;
+    BZD_ASSERT(entry.blob == NULL && entry.dictionary == 0);
+    entry.value = bzd_slice_of(NULL, bzd_patched_size(old.size, patch));
+    const blitzdb_status status = bzd_shard_make_entry(shard, &entry, ref_out);
+    if (status != BLITZDB_OK)
+        return status;
+    bzd_entry_decode_general(bzd_arena_at(shard->arena, *ref_out), &entry);
+    uint8_t *string = (uint8_t *)(uintptr_t)entry.value.data;
+    if (old.size > 0)
+        memcpy(string, old.data, old.size);
+    bzd_patch_write(string, old.size, patch);
+    return BLITZDB_OK;
 }
 
 blitzdb_status bzd_patched_make_entry(struct bzd_shard *shard, const struct bzd_entry *entry,

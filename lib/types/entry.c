@@ -48,7 +48,7 @@ static uint8_t *put_number(uint8_t *to, uint64_t number, unsigned width) {
 }
 
 static uint8_t *put_bytes(uint8_t *to, struct bzd_slice bytes) {
-    if (bytes.size > 0)
+    if (bytes.data != NULL)
         memcpy(to, bytes.data, bytes.size);
     return to + bytes.size;
 }

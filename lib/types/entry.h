@@ -104,7 +104,10 @@ static inline bool bzd_entry_is_live(int64_t expire_at_ms, int64_t now_ms) {
 
 /** Bytes bzd_entry_encode() writes. */
 size_t bzd_entry_size(const struct bzd_entry *entry);
-/** Writes the block; `to` has bzd_entry_size() bytes. */
+/**
+ * Writes the block; `to` has bzd_entry_size() bytes. If the value's `data` is NULL, its bytes are left for
+ * the caller to write.
+ */
 void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry);
 /** Returns the key of an entry of any kind. It reads nothing outside the block. */
 struct bzd_slice bzd_entry_key(const uint8_t *block);
