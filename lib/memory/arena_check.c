@@ -80,6 +80,9 @@ static bool check_region(const struct bzd_arena *arena, const struct bzd_region 
         used_spans += span_count;
         span += span_count > 0 ? span_count : 1;
     }
+    for (unsigned span = 0; span < BZD_REGION_SPANS; span++)
+        if ((region->used_bitmap[span / 64] >> span % 64 & 1) != (region->spans[span].span_count > 0))
+            return false;
     totals->held_bytes += bzd_region_touched_bytes(region, 0, BZD_REGION_SPANS);
     totals->empty_regions += used_spans == 0;
     totals->regions_with_room += region->room > 0 && !region->is_drained;

@@ -356,38 +356,43 @@ void bzd_region_link(struct bzd_arena *arena, struct bzd_region *region) {
     *head = region->index;
 }
 
+/** Returns the first used or free span from `span` on, or ::BZD_REGION_SPANS if there is none. */
+static unsigned find_span(const struct bzd_region *region, unsigned span, bool is_used) {
+    for (; span < BZD_REGION_SPANS; span = (span | 63) + 1) {
+        const uint64_t word = region->used_bitmap[span / 64];
+        const uint64_t matches = (is_used ? word : ~word) >> span % 64;
+        if (matches != 0)
+            return span + (unsigned)__builtin_ctzll(matches);
+    }
+    return BZD_REGION_SPANS;
+}
+
+/** Marks a span as used if it was free, and as free if it was used. */
+static void toggle_span(struct bzd_region *region, unsigned span) {
+    region->used_bitmap[span / 64] ^= UINT64_C(1) << span % 64;
+}
+
 unsigned bzd_region_next_stretch(const struct bzd_region *region, unsigned *begin) {
-    while (*begin < BZD_REGION_SPANS && region->spans[*begin].span_count > 0)
-        *begin += region->spans[*begin].span_count;
-    unsigned end = *begin;
-    while (end < BZD_REGION_SPANS && region->spans[end].span_count == 0)
-        end++;
-    return end;
+    *begin = find_span(region, *begin, false);
+    return find_span(region, *begin, true);
 }
 
 unsigned bzd_region_longest_stretch(const struct bzd_region *region) {
-    unsigned longest = 0, unseen = BZD_REGION_SPANS - region->used_spans; /* the free spans from `span` on */
-    for (unsigned span = 0, length = 0; length + unseen > longest && span < BZD_REGION_SPANS;) {
-        if (span + unseen == BZD_REGION_SPANS) /* The rest of the region is free. */
-            return length + unseen;
-        const unsigned used = region->spans[span].span_count;
-        length = used == 0 ? length + 1 : 0;
-        unseen -= used == 0;
-        span += used == 0 ? 1 : used;
-        longest = length > longest ? length : longest;
+    unsigned longest = 0;
+    for (unsigned begin = 0, end; begin + longest < BZD_REGION_SPANS; begin = end) {
+        end = bzd_region_next_stretch(region, &begin);
+        longest = end - begin > longest ? end - begin : longest;
     }
     return longest;
 }
 
 /** The first stretch that is long enough; the caller knows that there is one. */
 static unsigned first_fit(const struct bzd_region *region, unsigned span_count) {
-    unsigned begin = 0;
-    for (unsigned end = 0; end - begin < span_count;) {
-        const unsigned used = region->spans[end].span_count;
-        end += used == 0 ? 1 : used;
-        begin = used == 0 ? begin : end;
+    for (unsigned begin = 0, end;; begin = end) {
+        end = bzd_region_next_stretch(region, &begin);
+        if (end - begin >= span_count)
+            return begin;
     }
-    return begin;
 }
 
 /** Files a region under its present room. */
@@ -500,6 +505,7 @@ struct bzd_region *bzd_region_take(struct bzd_arena *arena, enum bzd_region_use 
     for (unsigned i = 0; i < span_count; i++) {
         region->spans[span + i].span_count = (uint8_t)span_count;
         region->spans[span + i].distance = (uint8_t)i;
+        toggle_span(region, span + i);
     }
     if (region->used_spans == 0)
         arena->empty_region_count--;
@@ -554,6 +560,7 @@ void bzd_region_release(struct bzd_arena *arena, struct bzd_region *region, unsi
     for (unsigned i = 0; i < span_count; i++) {
         region->spans[span + i].span_count = 0;
         region->spans[span + i].distance = 0;
+        toggle_span(region, span + i);
         atomic_store_explicit(&region->spans[span + i].is_evacuated, false, memory_order_relaxed);
     }
     region->used_spans = (uint16_t)(region->used_spans - span_count);

@@ -79,6 +79,8 @@ struct bzd_region {
     uint8_t poisoned_spans;
     uint32_t pin_count;                /**< readers of a large block that keep it, see bzd_arena_pin() */
     struct bzd_region *next_destroyed; /**< in the arena's list `destroyed` */
+    /** It has a bit for each span in a run, so that a search for free spans reads no descriptors. */
+    uint64_t used_bitmap[BZD_REGION_SPANS / 64];
     struct bzd_run spans[];
 };
 
