@@ -71,10 +71,13 @@ struct bzd_arena {
      * this arena, unless the owner sets another.
      */
     struct bzd_arena *lender;
+    /**
+     * Unless the memory is nearly full, freeing leaves this many idle bytes to maintenance, because the next
+     * blocks would have to fault them in again. It is 0 unless the owner sets it.
+     */
+    uint32_t kept_idle_bytes;
     /** This many of the smallest size classes keep a spare run. It is 0 unless the owner sets it. */
     uint16_t spare_classes;
-    /** Freeing leaves a few idle pages to maintenance. It is false unless the owner sets it. */
-    bool keeps_idle_pages;
     bool may_cache;          /**< See arena_cache.h. It is false unless the owner sets it. */
     _Atomic bool is_caching; /**< Unlike its neighbors, it changes under `mutex`, but rarely. */
     uint32_t page_parts;     /**< the number of 4 KiB pages in a page of the system: 1, 4 or 16 */

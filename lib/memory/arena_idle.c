@@ -4,9 +4,6 @@
 
 enum {
     IDLE_MIN = 64 * 1024, /* idle bytes that are always kept, so that reallocating a freed run is cheap */
-    /* Up to this many idle bytes are not released at once but left to maintenance, because the next large
-     * value would have to fault them in again. */
-    IDLE_CHURN_MAX = 2 * 1024 * 1024,
     /* Trimming breaks up a large arena's huge pages only if idle bytes exceed 1/8 of those in use. */
     IDLE_HUGE_SHIFT = 3,
     TRIM_REGIONS = 4,   /* regions examined for idle pages in one call */
@@ -90,7 +87,7 @@ static void trim_next(struct bzd_arena *arena) {
 
 void bzd_region_trim(struct bzd_arena *arena, struct bzd_region *region) {
     if (atomic_load_explicit(&arena->sweeps, memory_order_relaxed) > 0 ||
-        (arena->keeps_idle_pages && arena->scarcity == BZD_UNLIMITED && arena->idle_bytes <= IDLE_CHURN_MAX))
+        (arena->scarcity != BZD_NEARLY_FULL && arena->idle_bytes <= arena->kept_idle_bytes))
         return;
     trim_region(arena, region);
     for (unsigned i = 0; i < TRIM_REGIONS && has_too_much_idle(arena, BZD_IDLE_SHIFT); i++)

@@ -7,6 +7,9 @@
  * waste. */
 enum { SPARE_ENTRY_CLASSES = 32 };
 
+/* The idle bytes that an arena leaves to maintenance. Entries are small, so their arenas need fewer. */
+enum { ENTRY_IDLE_BYTES = 1024 * 1024, HEAP_IDLE_BYTES = 2 * 1024 * 1024 };
+
 /** Makes the shards, on cache lines of their own. */
 static blitzdb_status create_shards(struct bzd_store *store) {
     size_t alignment = _Alignof(struct bzd_shard);
@@ -81,7 +84,8 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
         store->arenas[arenas].writer_request = &store->wants_regions;
         store->arenas[arenas].spare_classes =
             arenas < BZD_ENTRY_ARENAS ? SPARE_ENTRY_CLASSES : BZD_ARENA_CLASSES;
-        store->arenas[arenas].keeps_idle_pages = arenas >= BZD_ENTRY_ARENAS;
+        store->arenas[arenas].kept_idle_bytes =
+            arenas < BZD_ENTRY_ARENAS ? ENTRY_IDLE_BYTES : HEAP_IDLE_BYTES;
         store->arenas[arenas].may_cache = arenas < BZD_ENTRY_ARENAS;
     }
     if (status == BLITZDB_OK)

@@ -122,7 +122,7 @@ Test(arena_system, gives_memory_back_without_the_mutex) {
 Test(arena_system, discards_only_the_pages_that_a_reused_run_leaves_unused) {
     const size_t system_page = arena.page_parts * (size_t)4096, size = 6 * 16384 + 3 * 4096;
     arena.spare_classes = BZD_ARENA_CLASSES;
-    arena.keeps_idle_pages = true;
+    arena.kept_idle_bytes = 2 * 1024 * 1024;
     alloc(100);
     bzd_arena_free(&arena, alloc(size), size);
     bzd_arena_free(&arena, alloc(size), size);
@@ -137,7 +137,7 @@ Test(arena_system, discards_only_the_pages_that_a_reused_run_leaves_unused) {
 Test(arena_system, discards_whole_system_pages_after_a_block) {
     const size_t size = 20 * 16384;
     arena.spare_classes = BZD_ARENA_CLASSES;
-    arena.keeps_idle_pages = true;
+    arena.kept_idle_bytes = 2 * 1024 * 1024;
     arena.page_parts = arena.page_parts > 2 ? arena.page_parts : 2;
     alloc(100);
     bzd_arena_free(&arena, alloc(size), size);

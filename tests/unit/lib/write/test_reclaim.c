@@ -561,3 +561,27 @@ Test(reclaim, freed_pages_are_kept_until_maintenance) {
 
     cr_assert_lt(stats_now().memory_bytes, full - SIZE / 2);
 }
+
+/** Writes and deletes 1 MB of entries, and returns the idle bytes that their arenas keep. */
+static uint64_t idle_after_deleting_entries(void) {
+    uint64_t idle_bytes = 0;
+    for (uint64_t key = 0; key < 500; key++)
+        cr_assert_eq(write_string(UINT64_MAX - key, 2000), BLITZDB_OK);
+    for (uint64_t key = UINT64_MAX - 499; key != 0; key++)
+        cr_assert_eq(blitzdb_del(db, &key, sizeof key), BLITZDB_OK);
+    for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
+        idle_bytes += db->core->store.arenas[i].idle_bytes;
+    return idle_bytes;
+}
+
+/* Otherwise most writes of mixed sizes to a few keys would give pages back, and fault in others. */
+Test(reclaim, the_pages_of_entries_are_kept_unless_the_memory_is_nearly_full) {
+    cr_assert_gt(idle_after_deleting_entries(), 900000);
+    open_with(NULL, BLITZDB_EVICTION_NONE);
+    cr_assert_gt(idle_after_deleting_entries(), 900000);
+    while (write_string(next_key++, SIZE_MAX_USED) == BLITZDB_OK)
+        continue;
+    for (uint64_t key = 0; key < 25; key++)
+        cr_assert_eq(blitzdb_del(db, &key, sizeof key), BLITZDB_OK);
+    cr_assert_lt(idle_after_deleting_entries(), 500000);
+}
