@@ -92,8 +92,8 @@ def the_last_member_names_its_full_disk(options):
 
 def an_unfinished_snapshot_makes_room_for_the_log(options):
     """The leader cannot finish a snapshot that contains an uncommitted write. Normally it logs the second write only
-    after the first is committed, and that write meets the full disk. If the round trip is long, as on a busy machine,
-    it logs each write at once, and the third write meets the full disk.
+    after the first is committed, and that write finds the disk full. If the round trip is long, as on a busy machine,
+    it logs each write at once, and the third write finds the disk full.
     """
     with Group(options.server, size=2, election_ms=10000, member=DiskMember) as group, contextlib.ExitStack() as stack:
         leader, [follower] = group.leader(), group.followers()
@@ -110,7 +110,7 @@ def an_unfinished_snapshot_makes_room_for_the_log(options):
         expect(os.path.getsize(draft) > 7 * MIB, "the unfinished snapshot is on disk")
         fill(leader.disk)
         third.connection.sendall(encode("SET", "third", LARGE))
-        until(lambda: leader.info("keyspace")["db0"].startswith("keys=9,"), "the leader has run the third write")
+        until(lambda: leader.info("keyspace")["db0"].startswith("keys=9,"), "the leader has the six keys and all three writes")
         follower.resume()
         until(lambda: "has free space again" in leader.said(), "the member discards the snapshot and continues")
 
