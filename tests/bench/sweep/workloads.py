@@ -42,6 +42,11 @@ def noise(size: int) -> bytes:
     return random.Random(size).randbytes(size)
 
 
+def mixed(step: Step) -> bytes:
+    """Returns a value whose size is random, and at most the size of the row."""
+    return step.dice.randbytes(1 + step.any)
+
+
 def several(step: Step, count: int, pattern: str) -> str:
     """Returns `count` arguments, in each of which a random number replaces the braces of the pattern."""
     return " ".join(pattern.format(step.any) for _ in range(count))
@@ -68,6 +73,10 @@ def strings() -> Iterator[Workload]:
     yield row("set-nx-getdel", lambda s: [f"SET lock:{s.number} owner NX PX 9000", f"GETDEL lock:{s.number}"])
     yield row("mget-20", lambda s: f"MGET {several(s, 20, 'key:{}')}", pipeline=4)
     yield row("mset-20", lambda s: f"MSET {several(s, 20, 'key:{} ' + VALUE)}", pipeline=4)
+    row = partial(Workload, "string", size=400, unit="bytes")
+    yield row("set-mixed", lambda s: ("SET", f"key:{s.number % 50}", mixed(s)))
+    yield row("mset-mixed", lambda s: ("MSET", "text", mixed(s), f"key:{s.number % 50}", mixed(s)))
+    yield row("set-mixed-large", lambda s: ("SET", f"key:{s.number % 50}", mixed(s)), size=30000, **HEAVY)
     row = partial(Workload, "string", size=20000, unit="bytes", fill=lambda size: [("SET", "text", noise(size))])
     yield row("get-large", lambda s: "GET text", **HEAVY)
     yield row("set-large", lambda s: ("SET", "text", s.dice.randbytes(s.size)), **HEAVY)
