@@ -58,9 +58,12 @@ enum bzd_region_use {
 /** How scarce memory is. The scarcer it is, the less an arena trades memory for speed. */
 enum bzd_scarcity {
     BZD_UNLIMITED,
-    BZD_LIMITED,     /**< Runs that leave pages untouched get no huge pages. */
-    BZD_NEARLY_FULL, /**< Only a very large arena asks for huge pages, and it neither drains, tidies nor keeps
-                        spare runs. A block may come from a slightly larger class. */
+    BZD_LIMITED, /**< Runs that leave pages untouched get no huge pages. */
+    /**
+     * Only a very large arena asks for huge pages. The arena neither drains nor tidies, keeps no spare runs,
+     * and ignores `kept_idle_bytes`. A block may come from a slightly larger class.
+     */
+    BZD_NEARLY_FULL,
 };
 
 struct bzd_arena {
@@ -71,11 +74,6 @@ struct bzd_arena {
      * this arena, unless the owner sets another.
      */
     struct bzd_arena *lender;
-    /**
-     * Unless the memory is nearly full, freeing leaves this many idle bytes to maintenance, because the next
-     * blocks would have to fault them in again. It is 0 unless the owner sets it.
-     */
-    uint32_t kept_idle_bytes;
     /** This many of the smallest size classes keep a spare run. It is 0 unless the owner sets it. */
     uint16_t spare_classes;
     bool may_cache;          /**< See arena_cache.h. It is false unless the owner sets it. */
@@ -123,6 +121,11 @@ struct bzd_arena {
     _Atomic bool *writer_request;
     bool is_contended; /**< An allocation has had to wait for the mutex at some time. */
     /* atomic, for looking without a lock */
+    /**
+     * Unless the memory is nearly full, freeing keeps up to this many idle bytes, so that the next blocks
+     * need not fault them in again. Maintenance returns them later. It is 0 unless the owner sets it.
+     */
+    _Atomic uint32_t kept_idle_bytes;
     _Atomic uint32_t drain;      /**< number of the present drain, 0: none */
     _Atomic uint32_t drains;     /**< number of the last one */
     _Atomic bool wants_region;   /**< The arena should have another region ready. */
@@ -159,6 +162,11 @@ bool bzd_arena_alloc_growable(struct bzd_arena *arena, size_t size, bool allows_
  * block must not be pinned.
  */
 bool bzd_arena_grow(struct bzd_arena *arena, bzd_ref ref, size_t size);
+/**
+ * Shrinks a block that is a run of its own, without moving it. `size` must be a result of
+ * bzd_arena_block_size(), and too large for the size classes.
+ */
+void bzd_arena_shrink(struct bzd_arena *arena, bzd_ref ref, size_t size);
 /** Starts to load the cache lines that freeing a block will change. It takes no lock. */
 void bzd_arena_prefetch_free(const struct bzd_arena *arena, bzd_ref ref);
 /** Frees a block; `size` is what was asked for. */

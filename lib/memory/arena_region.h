@@ -7,9 +7,9 @@
  * KiB whether it was used since it was mapped or given back, and `held_bytes` counts those; where the
  * system has pages of 16 or 64 KiB, 4 or 16 of them come and go together. Where huge pages are at work the
  * system may hold more than was touched, but no more than the free part of the regions filled last. Spans
- * that became free stay touched ("idle") up to a limit; beyond it their pages are given back. In huge
- * regions of a large arena that limit is higher: a huge page with a hole is slower, and the system may fill
- * it again. Those are rather given back as a whole, see arena_drain.c.
+ * that became free stay touched ("idle") up to a limit (see also `kept_idle_bytes`); beyond it their pages
+ * are given back. In huge regions of a large arena that limit is higher: a huge page with a hole is slower,
+ * and the system may fill it again. Those are rather given back as a whole, see arena_drain.c.
  *
  * Everything here but bzd_arena_lock() is called with the arena's mutex held.
  */
@@ -79,7 +79,7 @@ struct bzd_region {
     uint8_t poisoned_spans;
     uint32_t pin_count;                /**< readers of a large block that keep it, see bzd_arena_pin() */
     struct bzd_region *next_destroyed; /**< in the arena's list `destroyed` */
-    /** It has a bit for each span in a run, so that a search for free spans reads no descriptors. */
+    /** A span's bit is set while it belongs to a run, so a search for free spans reads no descriptors. */
     uint64_t used_bitmap[BZD_REGION_SPANS / 64];
     struct bzd_run spans[];
 };

@@ -7,9 +7,6 @@
  * waste. */
 enum { SPARE_ENTRY_CLASSES = 32 };
 
-/* The idle bytes that an arena leaves to maintenance. Entries are small, so their arenas need fewer. */
-enum { ENTRY_IDLE_BYTES = 1024 * 1024, HEAP_IDLE_BYTES = 2 * 1024 * 1024 };
-
 /** Makes the shards, on cache lines of their own. */
 static blitzdb_status create_shards(struct bzd_store *store) {
     size_t alignment = _Alignof(struct bzd_shard);
@@ -84,8 +81,6 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
         store->arenas[arenas].writer_request = &store->wants_regions;
         store->arenas[arenas].spare_classes =
             arenas < BZD_ENTRY_ARENAS ? SPARE_ENTRY_CLASSES : BZD_ARENA_CLASSES;
-        store->arenas[arenas].kept_idle_bytes =
-            arenas < BZD_ENTRY_ARENAS ? ENTRY_IDLE_BYTES : HEAP_IDLE_BYTES;
         store->arenas[arenas].may_cache = arenas < BZD_ENTRY_ARENAS;
     }
     if (status == BLITZDB_OK)
@@ -93,6 +88,15 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
     if (status != BLITZDB_OK)
         deinit_memory(store, arenas);
     return status;
+}
+
+__attribute__((cold)) void bzd_store_limit_idle_pages(struct bzd_store *store, uint64_t memory_limit) {
+    enum { ENTRY_BYTES_MAX = 1024 * 1024, LIMIT_SHARE = 32 };
+    const uint64_t share = memory_limit / LIMIT_SHARE;
+    const uint32_t bytes = memory_limit != 0 && share < ENTRY_BYTES_MAX ? (uint32_t)share : ENTRY_BYTES_MAX;
+    /* The blocks of the heap are larger than entries, so its arenas keep twice as many bytes. */
+    for (unsigned i = 0; i < BZD_ARENAS; i++)
+        store->arenas[i].kept_idle_bytes = i < BZD_ENTRY_ARENAS ? bytes : 2 * bytes;
 }
 
 void bzd_store_prepare_regions(struct bzd_store *store) {

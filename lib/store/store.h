@@ -76,6 +76,8 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
 /** Frees the store. No detached table may be left; see bzd_flush_free_all(). */
 void bzd_store_deinit(struct bzd_store *store);
 
+/** Sets `kept_idle_bytes` in all arenas. `memory_limit` is 0 if memory is not limited. */
+void bzd_store_limit_idle_pages(struct bzd_store *store, uint64_t memory_limit);
 /** Calls bzd_arena_prepare() for all arenas. The caller holds no lock. */
 void bzd_store_prepare_regions(struct bzd_store *store);
 

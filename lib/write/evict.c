@@ -434,6 +434,7 @@ void bzd_evict_fit_after_load(struct bzd_core *core) {
 
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction) {
     bzd_heap_limit_spares(&core->store.heap, limit_bytes, limit_bytes > BZD_RECLAIM_LIMIT_MIN);
+    bzd_store_limit_idle_pages(&core->store, limit_bytes);
     core->expected_claim = UINT64_MAX;
     core->store.dictionaries.limit_bytes = limit_bytes;
     core->store.dictionaries.has_allkeys_policy =

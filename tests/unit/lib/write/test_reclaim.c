@@ -574,7 +574,7 @@ static uint64_t idle_after_deleting_entries(void) {
     return idle_bytes;
 }
 
-/* Otherwise most writes of mixed sizes to a few keys would give pages back, and fault in others. */
+/* Without these pages, most writes of mixed sizes to a few keys would cause page faults. */
 Test(reclaim, the_pages_of_entries_are_kept_unless_the_memory_is_nearly_full) {
     cr_assert_gt(idle_after_deleting_entries(), 900000);
     open_with(NULL, BLITZDB_EVICTION_NONE);
@@ -583,5 +583,10 @@ Test(reclaim, the_pages_of_entries_are_kept_unless_the_memory_is_nearly_full) {
         continue;
     for (uint64_t key = 0; key < 25; key++)
         cr_assert_eq(blitzdb_del(db, &key, sizeof key), BLITZDB_OK);
+    cr_assert_lt(idle_after_deleting_entries(), 500000);
+}
+
+Test(reclaim, a_small_limit_keeps_few_idle_pages) {
+    cr_assert_eq(blitzdb_set_memory_limit(db, 2 << 20, BLITZDB_EVICTION_NONE), BLITZDB_OK);
     cr_assert_lt(idle_after_deleting_entries(), 500000);
 }
