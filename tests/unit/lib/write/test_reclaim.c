@@ -545,7 +545,7 @@ Test(reclaim, the_block_of_a_deleted_value_is_kept_for_a_while) {
     cr_assert_lt(stats_now().arena_bytes, 500000);
 }
 
-/* Without a limit, the pages of a freed block wait for the next one, until maintenance gives them back. */
+/* The pages of a freed block wait for the next one, until maintenance gives them back. */
 Test(reclaim, freed_pages_are_kept_until_maintenance) {
     enum { SIZE = 300000 };
     static const char value[SIZE];
@@ -564,10 +564,11 @@ Test(reclaim, freed_pages_are_kept_until_maintenance) {
 
 /** Writes and deletes 1 MB of entries, and returns the idle bytes that their arenas keep. */
 static uint64_t idle_after_deleting_entries(void) {
+    enum { FIRST_KEY = 1000000, END_KEY = FIRST_KEY + 500 };
     uint64_t idle_bytes = 0;
-    for (uint64_t key = 0; key < 500; key++)
-        cr_assert_eq(write_string(UINT64_MAX - key, 2000), BLITZDB_OK);
-    for (uint64_t key = UINT64_MAX - 499; key != 0; key++)
+    for (uint64_t key = FIRST_KEY; key < END_KEY; key++)
+        cr_assert_eq(write_string(key, 2000), BLITZDB_OK);
+    for (uint64_t key = FIRST_KEY; key < END_KEY; key++)
         cr_assert_eq(blitzdb_del(db, &key, sizeof key), BLITZDB_OK);
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
         idle_bytes += db->core->store.arenas[i].idle_bytes;
