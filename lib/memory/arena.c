@@ -237,27 +237,6 @@ static __attribute__((cold)) blitzdb_status alloc_run(struct bzd_arena *arena, s
     return BLITZDB_OK;
 }
 
-__attribute__((cold)) void bzd_arena_shrink(struct bzd_arena *arena, bzd_ref ref, size_t size) {
-    BZD_ASSERT(size > SMALL_MAX && size == bzd_arena_block_size(size));
-    bzd_arena_lock(arena);
-    struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
-    struct bzd_run *run = run_of(region, ref);
-    const unsigned count = run->span_count, kept = spans_for(size);
-    const uint32_t end = ref_unit(ref) + (uint32_t)(size / BZD_UNIT_SIZE);
-    BZD_ASSERT(end < run->fresh);
-    const uint32_t freed = (run->fresh - end) * BZD_UNIT_SIZE;
-    run->fresh = end;
-    region->used_bytes -= freed;
-    bzd_arena_count(&arena->used_bytes, (uint64_t)0 - freed);
-    bzd_poison(region, end, freed);
-    for (unsigned i = 0; i < count; i++) /* This splits the run in two. */
-        run[i].span_count = (uint8_t)(i < kept ? kept : count - kept);
-    bzd_region_discard_tail(arena, region, run, (size_t)end * BZD_UNIT_SIZE);
-    if (kept < count)
-        bzd_region_release(arena, region, (unsigned)(run - region->spans) + kept);
-    bzd_arena_unlock(arena);
-}
-
 /* -- The arena -------------------------------------------------------------------------------------- */
 
 __attribute__((cold)) blitzdb_status bzd_arena_init(struct bzd_arena *arena, const blitzdb_env *env) {

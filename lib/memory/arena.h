@@ -162,11 +162,6 @@ bool bzd_arena_alloc_growable(struct bzd_arena *arena, size_t size, bool allows_
  * block must not be pinned.
  */
 bool bzd_arena_grow(struct bzd_arena *arena, bzd_ref ref, size_t size);
-/**
- * Shrinks a block that is a run of its own, without moving it. `size` must be a result of
- * bzd_arena_block_size(), and too large for the size classes.
- */
-void bzd_arena_shrink(struct bzd_arena *arena, bzd_ref ref, size_t size);
 /** Starts to load the cache lines that freeing a block will change. It takes no lock. */
 void bzd_arena_prefetch_free(const struct bzd_arena *arena, bzd_ref ref);
 /** Frees a block; `size` is what was asked for. */

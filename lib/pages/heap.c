@@ -3,7 +3,7 @@
 #include <blitzdb/types.h>
 
 #include "base/prefetch.h"
-#include "memory/arena_region.h"
+#include "memory/arena_class.h"
 #include "os/mapping.h"
 
 /* One call frees at most this many blocks, plus the blobs of the last page that it frees. */
@@ -276,25 +276,10 @@ static bool is_pinned(struct bzd_heap *heap, const struct bzd_spare *spare) {
                                spare->size);
 }
 
-/**
- * Returns the size of the largest spare that may be shrunk to `size` bytes. Without shrinking, values of
- * mixed sizes would often find no spare. Only runs are shrunk, because the end of a mapping could not be
- * reused.
- */
-static size_t shrinkable_max(size_t size) {
-    if (size <= BZD_CLASS_SIZE_MAX)
-        return 0;
-    return size < BZD_RUN_SIZE_MAX / 2 ? 2 * size : BZD_RUN_SIZE_MAX;
-}
-
-/**
- * Finds the smallest spare for a block of `size` bytes, and takes it if `taken_out` is not NULL. A spare of
- * more than `unshrunk_max` bytes is found only if it may be shrunk.
- */
-static bool find(struct bzd_heap *heap, size_t size, size_t unshrunk_max, struct bzd_spare *taken_out) {
+/** Finds the smallest spare that has `size` to `most` bytes, and takes it if `taken_out` is not NULL. */
+static bool find(struct bzd_heap *heap, size_t size, size_t most, struct bzd_spare *taken_out) {
     if (size < SPARE_SIZE_MIN || bzd_heap_spare_bytes(heap) == 0)
         return false;
-    size_t most = shrinkable_max(size) > unshrunk_max ? shrinkable_max(size) : unshrunk_max;
     unsigned best = BZD_HEAP_SPARES;
     bzd_mutex_acquire(&heap->mutex);
     for (unsigned i = 0; i < heap->spare_count; i++) {
@@ -311,17 +296,9 @@ static bool find(struct bzd_heap *heap, size_t size, size_t unshrunk_max, struct
 }
 
 bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block, size_t useful_size) {
-    const size_t size = block->size;
-    size_t unshrunk_max = size + size / 8;
-    if (useful_size > unshrunk_max && heap->arenas->scarcity == BZD_UNLIMITED)
-        unshrunk_max = useful_size;
-    if (!find(heap, size, unshrunk_max, block))
-        return false;
-    if (block->size > unshrunk_max) {
-        bzd_arena_shrink(&heap->arenas[bzd_heap_arena_of(block->ref)], bzd_heap_in_arena(block->ref), size);
-        block->size = size;
-    }
-    return true;
+    const size_t most = block->size + block->size / 8;
+    const bool takes_more = useful_size > most && heap->arenas->scarcity == BZD_UNLIMITED;
+    return find(heap, block->size, takes_more ? useful_size : most, block);
 }
 
 bool bzd_heap_has_spare(struct bzd_heap *heap, size_t size) {

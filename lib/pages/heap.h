@@ -134,9 +134,9 @@ uint64_t bzd_heap_collect(struct bzd_heap *heap);
 void bzd_heap_collect_bytes(struct bzd_heap *heap, uint64_t bytes);
 
 /**
- * Takes a spare for a block of `block->size` bytes, and stores it in `block`. Returns false if there is none.
- * The result may be an eighth larger, or have up to `useful_size` bytes if memory is not limited. A spare
- * that is larger than that is used only if it can be shrunk.
+ * Takes a spare that has at least `block->size` bytes and at most an eighth more, and stores it in `block`.
+ * Returns false if there is none. If memory is not limited, the spare may also have up to `useful_size`
+ * bytes.
  */
 bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block, size_t useful_size);
 /** Returns true if bzd_heap_take_spare() would find a spare for a block of `size` bytes. */

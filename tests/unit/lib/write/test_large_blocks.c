@@ -6,7 +6,6 @@
 
 #include "db_fixture.h"
 #include "memory/arena_region.h"
-#include "os/mapping.h"
 #include "types/string_blob.h"
 
 #define OK(call) cr_assert_eq(call, BLITZDB_OK)
@@ -231,48 +230,6 @@ Test(large_blocks, strings_that_are_built_in_turn_reuse_their_blocks) {
     const uint64_t mappings = mapping_count();
     build_and_delete();
     cr_assert_eq(mapping_count(), mappings);
-}
-
-/* -- Spares that are too large ----------------------------------------------------------------------- */
-
-static const char *dots(size_t size) {
-    static char bytes[MIB];
-    return memset(bytes, '.', size);
-}
-
-static void expect_valid_arenas(void) {
-    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
-        cr_assert(bzd_arena_is_valid(&db->core->store.heap.arenas[i]));
-}
-
-/** Leaves one spare, sets "k" to a smaller value, and returns true if that value has taken the spare. */
-static bool takes_spare(size_t spare_size, size_t size) {
-    OK(blitzdb_flush_all(db));
-    bzd_heap_free_spares(&db->core->store.heap, false);
-    OK(blitzdb_set(db, T("k"), dots(spare_size), spare_size));
-    const void *address = entry_of(db).value;
-    OK(del_text(db, "k"));
-    const uint64_t bytes_before = data_bytes();
-
-    OK(blitzdb_set(db, T("k"), dots(size), size));
-
-    expect_valid_arenas();
-    cr_assert_eq(memcmp(entry_of(db).value, dots(size), size), 0);
-    cr_assert_leq(data_bytes() - bytes_before, size + bzd_page_size() + KIB);
-    return entry_of(db).value == address;
-}
-
-Test(large_blocks, a_spare_of_up_to_twice_the_size_is_shrunk) {
-    cr_assert(takes_spare(48 * (size_t)KIB - 100, 33 * (size_t)KIB)); /* Both need three spans. */
-    cr_assert(takes_spare(190 * (size_t)KIB, PIECE));
-    cr_assert(takes_spare(500 * (size_t)KIB, 300 * (size_t)KIB));
-    cr_assert_not(takes_spare(220 * (size_t)KIB, PIECE));
-}
-
-Test(large_blocks, only_a_run_of_its_own_is_shrunk) {
-    cr_assert_not(takes_spare(50 * (size_t)KIB, 30 * (size_t)KIB));
-    cr_assert_not(takes_spare(LARGE, 400 * (size_t)KIB));
-    cr_assert_not(takes_spare(MIB, LARGE));
 }
 
 /* -- Pinned strings ---------------------------------------------------------------------------------- */
