@@ -83,3 +83,17 @@ void bzd_buffer_clear(struct bzd_buffer *buffer, size_t keep) {
     if (buffer->capacity > keep)
         bzd_buffer_deinit(buffer);
 }
+
+void bzd_swap_bytes(uint8_t *first, uint8_t *second, size_t size) {
+    size_t done = 0;
+    for (uint64_t word; done + sizeof word <= size; done += sizeof word) {
+        memcpy(&word, first + done, sizeof word);
+        memcpy(first + done, second + done, sizeof word);
+        memcpy(second + done, &word, sizeof word);
+    }
+    for (; done < size; done++) {
+        const uint8_t byte = first[done];
+        first[done] = second[done];
+        second[done] = byte;
+    }
+}

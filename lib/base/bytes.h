@@ -30,6 +30,9 @@ struct bzd_buffer {
     size_t capacity;
 };
 
+/** Exchanges the contents of two ranges that do not overlap. */
+void bzd_swap_bytes(uint8_t *first, uint8_t *second, size_t size);
+
 static inline struct bzd_slice bzd_slice_of(const void *data, size_t size) {
     struct bzd_slice slice = {data, size};
     return slice;

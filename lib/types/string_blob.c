@@ -160,12 +160,7 @@ void bzd_undo_clear(struct bzd_undo **log, const blitzdb_env *env) {
 }
 
 static void swap_one(struct bzd_undo *undo, struct bzd_string_blob *blob) {
-    uint8_t *bytes = blob->bytes + undo->offset;
-    for (uint32_t i = 0; i < undo->size; i++) {
-        const uint8_t byte = bytes[i];
-        bytes[i] = undo->bytes[i];
-        undo->bytes[i] = byte;
-    }
+    bzd_swap_bytes(blob->bytes + undo->offset, undo->bytes, undo->size);
     const uint32_t size = blob->size;
     blob->size = undo->blob_size;
     undo->blob_size = size;
