@@ -2,6 +2,16 @@
 
 #include "write/admit.h"
 
+struct bzd_txn_key *bzd_call_txn_key(const blitzdb *inside, const blitzdb_key *key) {
+    return bzd_scope_txn_key(inside->scope, key->keyspace, bzd_slice_of(key->data, key->size));
+}
+
+blitzdb_status bzd_call_run(const struct bzd_call *call, struct bzd_core *core,
+                            const struct bzd_scope *scope) {
+    blitzdb inside;
+    return call->run(call, bzd_scope_handle(&inside, core, call->target.keyspace, scope));
+}
+
 static blitzdb_status check(const struct bzd_call *call, const blitzdb *db) {
     blitzdb_status status = bzd_enter_any(db);
     if (status == BLITZDB_OK)

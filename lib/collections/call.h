@@ -56,9 +56,7 @@ static inline struct bzd_txn *bzd_call_txn(const blitzdb *inside) {
 }
 
 /** Returns the transaction key of the target or of a source. */
-static inline struct bzd_txn_key *bzd_call_txn_key(const blitzdb *inside, const blitzdb_key *key) {
-    return bzd_scope_txn_key(inside->scope, key->keyspace, bzd_slice_of(key->data, key->size));
-}
+struct bzd_txn_key *bzd_call_txn_key(const blitzdb *inside, const blitzdb_key *key);
 
 /**
  * Returns `status`. If that is a failure, it also makes the commit of the caller's transaction fail with it.
@@ -70,10 +68,7 @@ static inline blitzdb_status bzd_call_fail_halfway(const blitzdb *inside, blitzd
 }
 
 /** Runs a call in a transaction that has all of its keys. */
-static inline blitzdb_status bzd_call_run(const struct bzd_call *call, struct bzd_core *core,
-                                          const struct bzd_scope *scope) {
-    blitzdb inside;
-    return call->run(call, bzd_scope_handle(&inside, core, call->target.keyspace, scope));
-}
+blitzdb_status bzd_call_run(const struct bzd_call *call, struct bzd_core *core,
+                            const struct bzd_scope *scope);
 
 #endif

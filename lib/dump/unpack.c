@@ -8,8 +8,8 @@
 #include "dump/stream_read.h"
 
 static const struct {
-    uint32_t type;
-    enum bzd_rdb_form form;
+    uint8_t type;    /* a blitzdb_type */
+    uint8_t form;    /* a bzd_rdb_form */
     bool is_counted; /* the value begins with the number of its elements or packed strings */
 } encodings[] = {
     [BZD_RDB_STRING] = {BLITZDB_TYPE_STRING, BZD_RDB_PLAIN, false},

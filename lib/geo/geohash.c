@@ -168,7 +168,7 @@ static bool reaches(const struct geohash_span *span, int way) {
 size_t bzd_geohash_cover(const struct bzd_area *area,
                          struct bzd_geohash_range ranges_out[BZD_GEOHASH_RANGES_MAX]) {
     static const struct {
-        int east, north;
+        int8_t east, north;
     } ways[BZD_GEOHASH_RANGES_MAX] = {{0, 0}, {0, 1},  {0, -1}, {1, 0},  {-1, 0},
                                       {1, 1}, {-1, 1}, {1, -1}, {-1, -1}};
     int depth = depth_for(area);

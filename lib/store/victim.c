@@ -16,9 +16,9 @@ enum kind { BY_NOTHING, BY_USE, BY_CHANCE, BY_EXPIRY };
 
 /** The properties of an eviction policy. */
 struct policy {
-    enum kind kind;
+    uint8_t kind; /* an enum kind */
     bool is_volatile;
-    unsigned forgetting; /* the chance, in eighths, that an unused entry loses BZD_MARK_PROVEN */
+    uint8_t forgetting; /* the chance, in eighths, that an unused entry loses BZD_MARK_PROVEN */
 };
 
 /* In the order of enum blitzdb_eviction. */

@@ -2,7 +2,7 @@
 
 enum { BYTES = (sizeof(struct bzd_fast_paths) + 4095) & ~(size_t)4095, PAGE_BYTES = 4096 };
 
-const struct bzd_fast_path bzd_fast_path_closed = {0};
+struct bzd_fast_path bzd_fast_path_closed;
 
 void bzd_fast_path_set_slow_reason(struct bzd_fast_path *fast_path, enum bzd_slow_path_reason reason,
                                    bool holds) {

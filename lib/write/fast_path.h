@@ -42,7 +42,8 @@ struct bzd_fast_path {
     struct bzd_name_key name_key;
 };
 
-extern const struct bzd_fast_path bzd_fast_path_closed;
+/** This is never written. It is not `const`, because its zeros would then take room in the library's file. */
+extern struct bzd_fast_path bzd_fast_path_closed;
 
 void bzd_fast_path_set_slow_reason(struct bzd_fast_path *fast_path, enum bzd_slow_path_reason reason,
                                    bool holds);

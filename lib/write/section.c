@@ -10,6 +10,15 @@ bool bzd_section_has_shards(const struct bzd_section *section, const struct bzd_
     return true;
 }
 
+bool bzd_may_use_all(const blitzdb *db, bool writes) {
+    const struct bzd_section *section = db->section;
+    if (section == NULL || (section->whole && !(writes && section->kind == BLITZDB_SECTION_READS)))
+        return true;
+    (void)bzd_refuse(db,
+                     "this call needs a section that has locked all keys, for writing if the call writes");
+    return false;
+}
+
 blitzdb_status bzd_section_find_spot(const blitzdb *db, struct bzd_slice key, struct bzd_spot *spot_out) {
     const struct bzd_store *store = &db->core->store;
     bzd_store_find_spot(store, db->keyspace, key, spot_out);

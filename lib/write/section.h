@@ -79,14 +79,7 @@ static inline blitzdb_status bzd_section_refuse_key(const blitzdb *db) {
 bool bzd_section_has_shards(const struct bzd_section *section, const struct bzd_shard_set *shards);
 
 /** True if a call through this handle may look at, or with `writes` change, any key of the database. */
-static inline bool bzd_may_use_all(const blitzdb *db, bool writes) {
-    const struct bzd_section *section = db->section;
-    if (section == NULL || (section->whole && !(writes && section->kind == BLITZDB_SECTION_READS)))
-        return true;
-    (void)bzd_refuse(db,
-                     "this call needs a section that has locked all keys, for writing if the call writes");
-    return false;
-}
+bool bzd_may_use_all(const blitzdb *db, bool writes);
 
 /** As bzd_enter(), for calls that a section has no place for: they wait for the disk or for all locks. */
 static inline blitzdb_status bzd_enter_outside(const blitzdb *db) {
