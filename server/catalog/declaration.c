@@ -51,7 +51,8 @@ static bool has_one_key(const struct bzs_command *command) {
     const struct bzs_key_spec *keys = command->keys;
     return (command->flags & (BZS_WRITE | BZS_READONLY)) != 0 && (command->flags & BZS_MOVABLE_KEYS) == 0 &&
            (command->traits & BZS_MORE_KEYS) == 0 && (keys->flags & BZS_NOT_KEY) == 0 && keys->first == 1 &&
-           keys->last == 0 && keys->adjust == NULL && keys[1].flags == 0 && abs(command->arity) > 1;
+           keys->last == 0 && (keys->adjust == NULL || (keys->flags & BZS_VARIABLE) != 0) &&
+           keys[1].flags == 0 && abs(command->arity) > 1;
 }
 
 void bzs_declaration_complete(struct bzs_command *command, const struct bzs_command *parent) {

@@ -224,7 +224,10 @@ struct bzs_key_spec {
     bool is_unknown; /**< The positions of the keys cannot be described by these fields. */
     /** The key follows the last occurrence of this upper-case word, searching from argument `first`. */
     const char *keyword;
-    /** Corrects the range and its flags from the actual arguments. It is NULL if they need no correction. */
+    /**
+     * Corrects the range and its flags from the actual arguments, or with ::BZS_VARIABLE only the flags. It
+     * is NULL if they need no correction.
+     */
     void (*adjust)(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range);
 };
 

@@ -115,9 +115,13 @@ static inline bool bzs_timing_batch_accepts(const struct bzs_timing_batch *batch
            call->argv[call->argc - 1].size < BZS_LARGE_SIZE && batch->runs < BZS_TIMING_RUNS_MAX;
 }
 
-/** Returns true if a call writes the key in its argument 1, and uses no other key. */
+/**
+ * Returns true if a call writes the key in its argument 1, and uses no other key. Commands with variable
+ * flags do not count, because it would take too long to find out what they do.
+ */
 static inline bool bzs_call_writes_one_key(const struct bzs_call *call) {
-    return (call->command->flags & BZS_WRITE) != 0 && call->command->has_one_key;
+    return (call->command->flags & BZS_WRITE) != 0 && call->command->has_one_key &&
+           (call->command->keys->flags & BZS_VARIABLE) == 0;
 }
 
 /** Adds commands that have run, of which this is the first. There is room: a full group takes nobody, so it
