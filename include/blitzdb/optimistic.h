@@ -98,6 +98,23 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_add_keys(blitzdb_se
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_pause(blitzdb_section *section);
 
 /**
+ * @brief Tells whether another thread is waiting for a lock that a section holds.
+ *
+ * A pause has to hide the changes of an optimistic transaction, and the commit has to make them again. A long
+ * transaction avoids that cost if it calls this function frequently, and pauses only when a thread waits. A
+ * thread counts as waiting once it has stopped spinning, which takes some tens of microseconds.
+ *
+ * @param[in] section an optimistic transaction or an ordinary section.
+ * @return 1 if a thread is waiting; 0 otherwise, for a paused transaction, and for NULL.
+ * @par Threads
+ * as blitzdb_section_add_keys().
+ * @par Complexity
+ * linear in the number of shards.
+ * @since 0.1.2
+ */
+BLITZDB_API int blitzdb_section_has_waiters(const blitzdb_section *section);
+
+/**
  * @brief Checks an optimistic transaction for conflicts, and turns it into an ordinary section.
  *
  * After this call the section can neither conflict nor be rolled back, so this is the right time to notify

@@ -188,7 +188,6 @@ static blitzdb_status add_watched_key(struct bzd_section *section, const blitzdb
  * conflicts. */
 static blitzdb_status lock_optimistic(struct bzd_section *section, const blitzdb_section_options *options) {
     blitzdb_status status = BLITZDB_OK;
-    section->optimistic->due_ms = BZD_NEVER;
     for (size_t i = 0; i < options->watch_count; i++)
         bzd_shard_set_add(&section->optimistic->shards,
                           (uint32_t)(options->watches[i]->shard - section->core->store.shards));
@@ -259,8 +258,9 @@ static blitzdb_status create(blitzdb *db, const blitzdb_section_options *given, 
     if (section == NULL)
         return BLITZDB_NO_MEMORY;
     memset(section, 0, sizeof *section);
-    section->optimistic.room = (uint8_t *)section + size;
-    section->section.records_room = section->optimistic.room - RECORDS_ROOM_BYTES;
+    if (is_optimistic)
+        bzd_optimistic_init(&section->optimistic, (uint8_t *)section + size);
+    section->section.records_room = (uint8_t *)section + size - RECORDS_ROOM_BYTES;
     section->section.handles = section->handles;
     section->section.optimistic = is_optimistic ? &section->optimistic : NULL;
     status = begin(&section->section, db, &options);
@@ -344,7 +344,7 @@ static void log_ahead(struct bzd_section *section, struct bzd_parts_log *parts) 
 blitzdb_status blitzdb_section_log_ahead(blitzdb_section *section) {
     blitzdb_status status = blitzdb_section_pause(section);
     if (status == BLITZDB_OK && section->section.records.size >= BLITZDB_LARGE_CHANGE_BYTES &&
-        section->optimistic.joined == NULL && !section->optimistic.has_conflict &&
+        section->optimistic.joined == NULL && !section->optimistic.tracked.has_conflict &&
         bzd_parts_log_may_join(section->section.core))
         log_ahead(&section->section, &section->parts);
     return status;
@@ -357,6 +357,16 @@ void blitzdb_section_lift_limit(blitzdb_section *section) {
 
 int64_t blitzdb_section_time(const blitzdb_section *section) {
     return section != NULL ? section->section.now_ms : 0;
+}
+
+int blitzdb_section_has_waiters(const blitzdb_section *section) {
+    if (section == NULL)
+        return 0;
+    const struct bzd_store *store = &section->section.core->store;
+    for (uint32_t i = 0; i < store->shard_count; i++)
+        if (bzd_shard_set_has(&section->section.shards, i) && bzd_rwlock_has_waiters(&store->shards[i].lock))
+            return 1;
+    return 0;
 }
 
 size_t blitzdb_section_overhead(const blitzdb_section *section) {

@@ -59,6 +59,11 @@ static inline void bzd_rwlock_assert_write_held(const struct bzd_rwlock *lock) {
     (void)lock;
 }
 
+/** Returns true if a thread has stopped spinning and has queued for the lock. */
+static inline bool bzd_rwlock_has_waiters(const struct bzd_rwlock *lock) {
+    return (atomic_load_explicit(&lock->state, memory_order_relaxed) & BZD_RWLOCK_QUEUE) != 0;
+}
+
 static inline void bzd_rwlock_read_release(struct bzd_rwlock *lock) {
     uint64_t before = atomic_fetch_sub_explicit(&lock->state, 1, memory_order_release);
     if (__builtin_expect(before == (BZD_RWLOCK_QUEUE | 1), 0))

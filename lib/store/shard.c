@@ -27,7 +27,7 @@ static inline void note_deadlines(struct bzd_shard *shard, const struct bzd_valu
         atomic_store_explicit(&order->has_no_deadlines[keyspace], false, memory_order_relaxed);
 }
 
-void bzd_shard_vote(struct bzd_shard *shard, const struct bzd_entry *entry) {
+__attribute__((cold)) void bzd_shard_vote(struct bzd_shard *shard, const struct bzd_entry *entry) {
     struct bzd_candidates *candidates = bzd_shard_partition(shard, entry->keyspace)->candidates;
     if (candidates != NULL &&
         bzd_candidates_vote(candidates, bzd_hash(shard->first.table.hash_key, entry->keyspace, entry->key)))
@@ -478,7 +478,7 @@ void bzd_shard_change_expiry(struct bzd_shard *shard, uint64_t hash, bzd_ref ref
                              const struct bzd_entry *entry, int64_t expire_at_ms) {
     assert_may_publish(shard);
     BZD_ASSERT(entry->expire_at_ms != 0 && expire_at_ms > 0);
-    (void)bzd_put_u48((uint8_t *)(uintptr_t)entry->key.data - BZD_ENTRY_EXPIRY_SIZE, (uint64_t)expire_at_ms);
+    bzd_entry_set_expiry(entry, expire_at_ms);
     bzd_counter_add(&bzd_shard_partition(shard, entry->keyspace)->expiry_sum,
                     (uint64_t)expire_at_ms / BZD_EXPIRY_UNIT_MS -
                         (uint64_t)entry->expire_at_ms / BZD_EXPIRY_UNIT_MS);
@@ -489,7 +489,7 @@ void bzd_shard_change_expiry(struct bzd_shard *shard, uint64_t hash, bzd_ref ref
 void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     assert_may_publish(shard);
     if (bzd_shard_may_be_watched(shard, hash) && !shard->is_muted)
-        bzd_watchers_note_removal(shard->watchers, hash);
+        bzd_shard_notify_removal(shard, hash);
     before_replace(shard, hash, ref, 0);
     struct bzd_partition *partition = partition_of(shard, ref);
     count_key(partition, bzd_arena_at(shard->arena, ref), NULL);

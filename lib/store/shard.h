@@ -58,7 +58,8 @@ struct bzd_shard {
     struct bzd_keyspaces *keyspaces; /**< the keyspaces of the store */
     uint32_t index;                  /**< its index in the store */
     /**
-     * A filter with bit (hash mod 64) set for each watched key. It is cleared when the last watch is removed.
+     * A filter with bit (hash mod 64) set for each key in `watchers` or `tracked_links`. It is cleared when
+     * both are empty.
      */
     uint64_t watched;
     /** The read views of the store, or NULL if its only view is a one-pass view that has passed this shard.
@@ -103,6 +104,9 @@ struct bzd_shard {
     /** Guards the tables and counters among the threads that hold stripes of `lock`; see write/striped.h. */
     _Alignas(64) struct bzd_rwlock table_lock;
     struct bzd_rwlock_waiters table_waiters;
+    /* guarded by `lock` */
+    /** The optimistic transactions that have paused with keys in this shard; see tracked_table.h. */
+    struct bzd_tracked_link *tracked_links;
 };
 
 /** Initializes a shard whose `arena`, `keyspaces` and `index` are set and whose other fields are zero. */
@@ -198,10 +202,24 @@ static inline bool bzd_shard_may_be_watched(const struct bzd_shard *shard, uint6
     return (shard->watched >> hash % 64 & 1) != 0;
 }
 
+static inline void bzd_shard_mark_watched(struct bzd_shard *shard, uint64_t hash) {
+    shard->watched |= UINT64_C(1) << hash % 64;
+}
+
+static inline void bzd_shard_clear_watched_if_unused(struct bzd_shard *shard) {
+    if (shard->watchers == NULL && shard->tracked_links == NULL)
+        shard->watched = 0;
+}
+
+/* These functions tell the watches and the paused transactions about a change, even if the shard is muted. */
+void bzd_shard_notify_put(const struct bzd_shard *shard, uint64_t hash);
+void bzd_shard_notify_removal(const struct bzd_shard *shard, uint64_t hash);
+void bzd_shard_notify_flush(const struct bzd_shard *shard);
+
 /** Tells the watchers of a key that it was written. */
 static inline void bzd_shard_note_put(struct bzd_shard *shard, uint64_t hash) {
     if (bzd_shard_may_be_watched(shard, hash) && !shard->is_muted)
-        bzd_watchers_note_put(shard->watchers, hash);
+        bzd_shard_notify_put(shard, hash);
 }
 
 static inline bool bzd_shard_has_views(const struct bzd_shard *shard) {

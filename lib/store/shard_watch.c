@@ -1,17 +1,18 @@
-/** Adds watches to a shard and removes them. */
+/** Adds watches to a shard, removes them, and reports changes to them and to paused transactions. */
 #include "store/shard.h"
+#include "store/tracked_table.h"
 
 /**
- * Returns true if this is the only watch on its key that a user has created. Watches with an alarm belong to
- * optimistic transactions, and do not count.
+ * Returns true if this is the only watch on its key that a user has created. The watches of wait queues do
+ * not count.
  */
 static bool is_only_watch(const struct bzd_shard *shard, const struct bzd_watch *watch) {
-    if (watch->alarm != NULL)
+    if (watch->is_for_queue)
         return false;
     for (unsigned is_spent = 0; is_spent < 2; is_spent++)
         for (const struct bzd_watch *other = bzd_watchers_chain(shard->watchers, watch->hash ^ is_spent);
              other != NULL; other = other->next)
-            if (other != watch && other->hash == watch->hash && other->alarm == NULL)
+            if (other != watch && other->hash == watch->hash && !other->is_for_queue)
                 return false;
     return true;
 }
@@ -20,7 +21,7 @@ blitzdb_status bzd_shard_watch(struct bzd_shard *shard, const blitzdb_env *env, 
     blitzdb_status status = bzd_watchers_add(&shard->watchers, env, watch);
     if (status != BLITZDB_OK)
         return status;
-    shard->watched |= UINT64_C(1) << watch->hash % 64;
+    bzd_shard_mark_watched(shard, watch->hash);
     bzd_counter_add(&shard->watched_keys, is_only_watch(shard, watch));
     return BLITZDB_OK;
 }
@@ -29,6 +30,23 @@ void bzd_shard_unwatch(struct bzd_shard *shard, const blitzdb_env *env, struct b
     if (is_only_watch(shard, watch))
         bzd_counter_add(&shard->watched_keys, (uint64_t)-1);
     bzd_watchers_remove(&shard->watchers, env, watch);
-    if (shard->watchers == NULL)
-        shard->watched = 0;
+    bzd_shard_clear_watched_if_unused(shard);
+}
+
+void bzd_shard_notify_put(const struct bzd_shard *shard, uint64_t hash) {
+    if (shard->watchers != NULL)
+        bzd_watchers_note_put(shard->watchers, hash);
+    bzd_tracked_links_note_change(shard->tracked_links, hash, false);
+}
+
+void bzd_shard_notify_removal(const struct bzd_shard *shard, uint64_t hash) {
+    if (shard->watchers != NULL)
+        bzd_watchers_note_removal(shard->watchers, hash);
+    bzd_tracked_links_note_change(shard->tracked_links, hash, true);
+}
+
+void bzd_shard_notify_flush(const struct bzd_shard *shard) {
+    if (shard->watchers != NULL)
+        bzd_watchers_note_flush(shard->watchers);
+    bzd_tracked_links_note_flush(shard->tracked_links);
 }

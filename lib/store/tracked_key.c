@@ -6,9 +6,7 @@
 void bzd_tracked_key_init(struct bzd_tracked_key *tracked, const blitzdb_env *env,
                           const struct bzd_spot *spot, struct bzd_slice key, uint8_t *edits_room) {
     *tracked =
-        (struct bzd_tracked_key){.name.hash = spot->hash,
-                                 .watch.hash = spot->hash,
-                                 .spot = *spot,
+        (struct bzd_tracked_key){.spot = *spot,
                                  .edits = {.env = env,
                                            .data = edits_room,
                                            .capacity = edits_room != NULL ? BZD_TRACKED_EDITS_ROOM : 0},
@@ -48,9 +46,8 @@ const uint8_t *bzd_tracked_key_entry(const struct bzd_tracked_key *tracked) {
     return look_up(tracked, &block) != 0 ? block : NULL;
 }
 
-/** Copies the entry in the table, if there is one. Returns false if there is no memory. */
-static bool copy_entry(const struct bzd_tracked_key *tracked, uint8_t **copy_out) {
-    const uint8_t *block = bzd_tracked_key_entry(tracked);
+/** Copies the key's entry, unless `block` is NULL. Returns false if there is no memory. */
+static bool copy_entry(const struct bzd_tracked_key *tracked, const uint8_t *block, uint8_t **copy_out) {
     if (block == NULL)
         return true;
     size_t size = bzd_entry_block_size(block);
@@ -64,7 +61,8 @@ static bool copy_entry(const struct bzd_tracked_key *tracked, uint8_t **copy_out
 }
 
 blitzdb_status bzd_tracked_key_save(struct bzd_tracked_key *tracked) {
-    tracked->has_other = tracked->has_other || copy_entry(tracked, &tracked->other);
+    tracked->has_other =
+        tracked->has_other || copy_entry(tracked, bzd_tracked_key_entry(tracked), &tracked->other);
     return tracked->has_other ? BLITZDB_OK : BLITZDB_NO_MEMORY;
 }
 
@@ -221,14 +219,52 @@ blitzdb_status bzd_tracked_key_build_other(struct bzd_tracked_key *tracked, bool
 
 /* -- Exchanging the states --------------------------------------------------------------------------- */
 
+/**
+ * Returns true if the entry in the table can take the other state in place, because the two differ only in
+ * their expiry times and in values of the same size. That excludes large strings and compressed values, whose
+ * entries do not hold the value itself. It also excludes collections whose deadlines the shard would have to
+ * count again.
+ */
+static bool can_exchange_in_place(const struct bzd_tracked_key *tracked, bzd_ref ref, const uint8_t *block) {
+    const struct bzd_shard *shard = tracked->spot.shard;
+    const uint8_t *other = tracked->other;
+    if (ref == 0 || other == NULL || block[0] != other[0] ||
+        bzd_entry_block_size(block) != bzd_entry_block_size(other) || bzd_shard_guards(shard, ref))
+        return false;
+    return !bzd_entry_has_anchor(block) || (block[1] == other[1] && !bzd_entry_is_string(block) &&
+                                            !bzd_entry_is_compressed(block) && !shard->has_deadlines);
+}
+
+/** Exchanges the values and the expiry times of the two states. */
+static void exchange_in_place(struct bzd_tracked_key *tracked) {
+    struct bzd_shard *shard = tracked->spot.shard;
+    const bzd_ref ref = tracked->staying;
+    struct bzd_entry entry, other;
+    bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
+    bzd_entry_decode(tracked->other, &other);
+    bzd_swap_bytes((uint8_t *)(uintptr_t)entry.value.data, (uint8_t *)(uintptr_t)other.value.data,
+                   entry.value.size);
+    if (entry.expire_at_ms != other.expire_at_ms) {
+        bzd_shard_change_expiry(shard, tracked->spot.hash, ref, &entry, other.expire_at_ms);
+        bzd_entry_set_expiry(&other, entry.expire_at_ms);
+    }
+    bzd_shard_mark_overwritten(shard, ref);
+}
+
 /** Allocates all the memory that an exchange needs. */
 static blitzdb_status prepare(struct bzd_tracked_key *tracked) {
     struct bzd_shard *shard = tracked->spot.shard;
     const uint8_t *block;
-    if (bzd_shard_has_views(shard)) /* A view may have been opened during a pause. */
-        bzd_shard_before_edit(shard, tracked->spot.hash, look_up(tracked, &block));
+    const bzd_ref ref = look_up(tracked, &block);
+    bzd_shard_before_edit(shard, tracked->spot.hash, ref); /* A view may have been opened during a pause. */
     blitzdb_status status = bzd_tracked_key_build_other(tracked, true);
-    if (status != BLITZDB_OK || !copy_entry(tracked, &tracked->leaving))
+    if (status != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    if (can_exchange_in_place(tracked, ref, block)) {
+        tracked->staying = ref;
+        return BLITZDB_OK;
+    }
+    if (ref != 0 && !copy_entry(tracked, block, &tracked->leaving))
         return BLITZDB_NO_MEMORY;
     if (tracked->other == NULL)
         return BLITZDB_OK;
@@ -264,20 +300,40 @@ static void clear_up(struct bzd_tracked_key *tracked) {
     struct bzd_shard *shard = tracked->spot.shard;
     bzd_shard_drop_entry(shard, tracked->coming);
     free_copy(tracked, tracked->leaving);
-    tracked->coming = 0;
+    tracked->coming = tracked->staying = 0;
     tracked->leaving = NULL;
     bzd_shard_end_promises(shard, tracked->spot.keyspace);
     bzd_shard_maintain(shard, tracked->spot.keyspace);
 }
 
+struct bzd_tracked_key *bzd_tracked_key_prefetch(struct bzd_tracked_key *first,
+                                                 const struct bzd_tracked_key *end, bool only_changed) {
+    struct bzd_probe probes[BZD_TRACKED_BATCH_KEYS];
+    struct bzd_tracked_key *tracked = first;
+    size_t count = 0;
+    for (size_t i = 0; i < BZD_TRACKED_BATCH_KEYS && tracked != end; i++, tracked = tracked->next_in_use) {
+        if (only_changed && !bzd_tracked_key_is_changed(tracked))
+            continue;
+        bzd_probe_begin(&probes[count++], bzd_spot_table(&tracked->spot), tracked->spot.hash);
+        bzd_prefetch(tracked->other != NULL ? tracked->other : tracked->edits.data);
+    }
+    bzd_probe_entries(probes, count);
+    return tracked;
+}
+
 blitzdb_status bzd_tracked_key_exchange(struct bzd_tracked_key *first, const struct bzd_tracked_key *end) {
     blitzdb_status status = BLITZDB_OK;
-    for (struct bzd_tracked_key *tracked = first; tracked != end && status == BLITZDB_OK;
-         tracked = tracked->next_in_use)
+    for (struct bzd_tracked_key *tracked = first, *batch_end = first; tracked != end && status == BLITZDB_OK;
+         tracked = tracked->next_in_use) {
+        if (tracked == batch_end)
+            batch_end = bzd_tracked_key_prefetch(tracked, end, true);
         status = bzd_tracked_key_is_changed(tracked) ? prepare(tracked) : BLITZDB_OK;
+    }
     for (struct bzd_tracked_key *tracked = first; tracked != end && status == BLITZDB_OK;
          tracked = tracked->next_in_use)
-        if (tracked->has_other)
+        if (tracked->staying != 0)
+            exchange_in_place(tracked);
+        else if (tracked->has_other)
             exchange(tracked);
     for (struct bzd_tracked_key *tracked = first; tracked != end; tracked = tracked->next_in_use)
         if (tracked->has_other)

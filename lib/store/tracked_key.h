@@ -21,11 +21,13 @@
 #include "types/value_load.h"
 
 struct bzd_tracked_key {
-    struct bzd_watch name;        /**< this key's node in the transaction's hash table of keys */
     struct bzd_tracked_key *next; /**< the next key of the transaction */
     struct bzd_tracked_key *next_in_use;
-    bool is_in_use; /**< The table holds the transaction's state. */
     struct bzd_spot spot;
+    struct bzd_slice key;
+    bool is_in_use;   /**< The table holds the transaction's state. */
+    bool was_present; /**< The key existed without the transaction's changes. It is set from the first pause
+                         on. */
     bool has_other;
     uint8_t *other; /**< an entry that owns its collection, or NULL if the key is absent in that state */
     struct bzd_buffer edits; /**< Reverse edits, each followed by its offset. They apply to `other` if it
@@ -35,11 +37,10 @@ struct bzd_tracked_key {
     struct bzd_undo *undo;   /**< the undo log for the blob of `other` */
     /** The cost of `undo` so far. Once it exceeds the size of the blob, copying the blob is cheaper. */
     size_t undo_cost;
-    uint8_t *leaving;                      /**< during an exchange, the copy of the entry in the table */
-    bzd_ref coming;                        /**< during an exchange, the block that will replace that entry */
+    uint8_t *leaving; /**< during an exchange, the copy of the entry in the table */
+    bzd_ref coming;   /**< during an exchange, the block that will replace that entry */
+    bzd_ref staying;  /**< during an exchange, the entry in the table if it is overwritten instead */
     uint64_t expired_keys, expired_fields; /**< expired data that the transaction's writes have replaced */
-    struct bzd_slice key;
-    struct bzd_watch watch; /**< a watch that is registered in the shard at the first pause */
 };
 
 enum { BZD_TRACKED_EDITS_ROOM = 192 };
@@ -93,6 +94,14 @@ static inline blitzdb_status bzd_tracked_key_reserve(struct bzd_tracked_key *tra
                                      BZD_EDIT_NUMBERS_MAX + size + sizeof size);
 }
 
+enum { BZD_TRACKED_BATCH_KEYS = 32 };
+
+/**
+ * Begins to load the entries of up to ::BZD_TRACKED_BATCH_KEYS keys from `first` up to `end`, following
+ * `next_in_use`, so that their cache misses overlap. Returns the key after this batch.
+ */
+struct bzd_tracked_key *bzd_tracked_key_prefetch(struct bzd_tracked_key *first,
+                                                 const struct bzd_tracked_key *end, bool only_changed);
 /**
  * Exchanges the two states of the keys from `first` up to `end`, following `next_in_use`. If it returns
  * NO_MEMORY, no key was exchanged.

@@ -11,12 +11,10 @@ static void mark(struct bzd_watch *watch) {
     if (watch->notify != NULL && !atomic_load_explicit(&watch->changed, memory_order_relaxed))
         watch->notify(watch->user);
     atomic_store_explicit(&watch->changed, true, memory_order_release);
-    if (watch->alarm != NULL)
-        atomic_store(watch->alarm, true);
 }
 
 static void mark_gone(struct bzd_watch *watch) {
-    if (watch->alarm != NULL && watch->was_present)
+    if (watch->is_for_queue)
         mark(watch);
 }
 
@@ -24,10 +22,9 @@ static struct bzd_watch **bucket_of(struct bzd_watchers *watchers, uint64_t hash
     return &watchers->buckets[hash & (watchers->bucket_count - 1)];
 }
 
-/** Returns true if no later write concerns a watch. A watch with an alarm may be reset, so it is never spent.
- */
+/** Returns true if no later write concerns a watch. A wait queue resets its watch, so that is never spent. */
 static bool is_spent(const struct bzd_watch *watch) {
-    return watch->alarm == NULL && atomic_load_explicit(&watch->changed, memory_order_relaxed);
+    return !watch->is_for_queue && atomic_load_explicit(&watch->changed, memory_order_relaxed);
 }
 
 static void unlink_watch(struct bzd_watchers *watchers, struct bzd_watch *watch) {

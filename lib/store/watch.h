@@ -9,9 +9,9 @@
  *
  * A key counts as changed if an entry was put for it, or if the entry that was there is gone. Only a put
  * marks the watch. A removal is noticed when the owner checks the watch, and a key that has come back was
- * put. An owner that has too many watches to check each of them gives them an alarm.
+ * put. The watch of a wait queue is also marked by a removal.
  *
- * A marked watch without an alarm is *spent*. It moves to the chain of `hash ^ 1`, so that further writes to
+ * Any other watch that is marked is *spent*. It moves to the chain of `hash ^ 1`, so that further writes to
  * its key do not visit it.
  *
  * Watches are written under the shard's write lock. `changed` may be read without the lock.
@@ -31,11 +31,10 @@ struct bzd_watch {
     struct bzd_watch *next;  /**< in its bucket */
     struct bzd_watch **link; /**< what points to it */
     uint64_t hash;
-    unsigned selected;    /**< its keyspace, as selected */
-    bool was_present;     /**< when the watch began */
-    _Atomic bool changed; /**< for good */
-    /** NULL, or a flag that is set together with `changed`, and also when the key is removed. */
-    _Atomic bool *alarm;
+    unsigned selected;          /**< its keyspace, as selected */
+    bool was_present;           /**< when the watch began */
+    _Atomic bool changed;       /**< for good */
+    bool is_for_queue;          /**< The watch belongs to a wait queue (waiting/wait_queue.h). */
     void (*notify)(void *user); /**< NULL, or a function that is called when `changed` is set */
     void *user;
 };
@@ -61,9 +60,9 @@ blitzdb_status bzd_watchers_add(struct bzd_watchers **watchers, const blitzdb_en
 void bzd_watchers_remove(struct bzd_watchers **watchers, const blitzdb_env *env, struct bzd_watch *watch);
 /** Marks the watches of a key to which an entry was put. */
 void bzd_watchers_note_put(struct bzd_watchers *watchers, uint64_t hash);
-/** Sets the alarms of the watches on a key that was removed. */
+/** Marks the watches of the wait queues on a key that was removed. */
 void bzd_watchers_note_removal(struct bzd_watchers *watchers, uint64_t hash);
-/** Sets the alarms of all watches. */
+/** Marks the watches of all wait queues. */
 void bzd_watchers_note_flush(struct bzd_watchers *watchers);
 /** Marks all watches of keys in two keyspaces, whose contents are exchanged. */
 void bzd_watchers_note_exchange(struct bzd_watchers *watchers, unsigned first, unsigned second);

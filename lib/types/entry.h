@@ -157,6 +157,11 @@ static inline void bzd_entry_decode(const uint8_t *block, struct bzd_entry *entr
     entry_out->expire_at_ms = (block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 ? bzd_entry_load_expiry(block + 3) : 0;
 }
 
+/** Overwrites the expiry in the block of a decoded entry that has an expiry. */
+static inline void bzd_entry_set_expiry(const struct bzd_entry *entry, int64_t expire_at_ms) {
+    (void)bzd_put_u48((uint8_t *)(uintptr_t)entry->key.data - BZD_ENTRY_EXPIRY_SIZE, (uint64_t)expire_at_ms);
+}
+
 /** Returns the value alone, of an entry that is not compressed. */
 static inline struct bzd_slice bzd_entry_value(const uint8_t *block) {
     if (bzd_entry_is_small(block))

@@ -43,9 +43,7 @@ static struct bzd_wait_queue *create(const blitzdb *db, const struct bzd_spot *s
     queue->watch.selected = db->keyspace;
     queue->watch.notify = wake_first;
     queue->watch.user = queue;
-    /* With these two fields the watch also fires when the key is removed. */
-    queue->watch.alarm = &queue->watch.changed;
-    queue->watch.was_present = true;
+    queue->watch.is_for_queue = true;
     if (bzd_shard_watch(spot->shard, env, &queue->watch) == BLITZDB_OK)
         return queue;
     bzd_free(env, queue);

@@ -4,6 +4,13 @@
 #include "table/table_lookup.h"
 #include "write/parts_log.h"
 
+void bzd_optimistic_init(struct bzd_optimistic *optimistic, uint8_t *room) {
+    bzd_tracked_table_init(&optimistic->tracked, room);
+    optimistic->room = room;
+    optimistic->room_used = BZD_TRACKED_TABLE_ROOM;
+    optimistic->due_ms = BZD_NEVER;
+}
+
 /* -- Keys -------------------------------------------------------------------------------------------- */
 
 static void note_deadline(struct bzd_section *section, int64_t due_ms) {
@@ -17,9 +24,9 @@ static void note_deadline(struct bzd_section *section, int64_t due_ms) {
  */
 static void note_presence(struct bzd_section *section, struct bzd_tracked_key *tracked) {
     const uint8_t *block = bzd_tracked_key_entry(tracked);
-    tracked->watch.was_present =
+    tracked->was_present =
         block != NULL && !bzd_shard_has_expired(tracked->spot.shard, block, section->now_ms);
-    if (!tracked->watch.was_present)
+    if (!tracked->was_present)
         return;
     note_deadline(section, bzd_entry_expire_at(block));
     if (tracked->spot.shard->has_deadlines && !bzd_entry_is_compressed(block)) {
@@ -42,26 +49,6 @@ static void list_in_use(struct bzd_optimistic *optimistic, struct bzd_tracked_ke
 static void unlist_up_to(struct bzd_optimistic *optimistic, const struct bzd_tracked_key *end) {
     for (; optimistic->in_use != end; optimistic->in_use = optimistic->in_use->next_in_use)
         optimistic->in_use->is_in_use = false;
-}
-
-static bool is_same_key(const struct bzd_tracked_key *tracked, const struct bzd_spot *spot,
-                        struct bzd_slice key) {
-    return tracked->name.hash == spot->hash && tracked->spot.keyspace == spot->keyspace &&
-           bzd_slice_equal(tracked->key, key);
-}
-
-static struct bzd_tracked_key *find(const struct bzd_optimistic *optimistic, const struct bzd_spot *spot,
-                                    struct bzd_slice key) {
-    struct bzd_watch *name = optimistic->first_names[spot->hash % BZD_OPTIMISTIC_BUCKETS];
-    struct bzd_watch *later_names = bzd_watchers_chain(optimistic->names, spot->hash);
-    for (;; name = name->next) {
-        if (name == NULL) {
-            name = later_names;
-            later_names = NULL;
-        }
-        if (name == NULL || is_same_key((struct bzd_tracked_key *)name, spot, key))
-            return (struct bzd_tracked_key *)name;
-    }
 }
 
 /** Memory for tracked keys, which are all freed together at the end of the transaction. */
@@ -102,19 +89,14 @@ static struct bzd_tracked_key *create(struct bzd_optimistic *optimistic, const b
         optimistic->room_used += BZD_TRACKED_EDITS_ROOM;
     }
     bzd_tracked_key_init(tracked, env, spot, key, edits_room);
-    if (optimistic->blocks != NULL)
-        return bzd_watchers_add(&optimistic->names, env, &tracked->name) == BLITZDB_OK ? tracked : NULL;
-    struct bzd_watch **bucket = &optimistic->first_names[spot->hash % BZD_OPTIMISTIC_BUCKETS];
-    tracked->name.next = *bucket;
-    *bucket = &tracked->name;
-    return tracked;
+    return bzd_tracked_table_add(&optimistic->tracked, env, tracked) ? tracked : NULL;
 }
 
 /** Returns the tracked key for a key, or NULL if there is no memory. A key that is new starts out in use. */
 static struct bzd_tracked_key *find_or_add(struct bzd_section *section, const struct bzd_spot *spot,
                                            struct bzd_slice key) {
     struct bzd_optimistic *optimistic = section->optimistic;
-    struct bzd_tracked_key *tracked = find(optimistic, spot, key);
+    struct bzd_tracked_key *tracked = bzd_tracked_table_find(&optimistic->tracked, spot, key);
     if (tracked != NULL)
         return tracked;
     tracked = create(optimistic, &section->core->env, spot, key);
@@ -122,12 +104,10 @@ static struct bzd_tracked_key *find_or_add(struct bzd_section *section, const st
         return NULL;
     /* This prefetches the key's bucket. */
     bzd_probe_begin(&(struct bzd_probe){0}, bzd_spot_table(spot), spot->hash);
-    tracked->next = optimistic->keys;
-    optimistic->keys = tracked;
     list_in_use(optimistic, tracked);
     if (optimistic->resumed_ms != 0) {
         note_presence(section, tracked);
-        optimistic->absent_bytes += tracked->watch.was_present ? 0 : sizeof *tracked + key.size;
+        optimistic->absent_bytes += tracked->was_present ? 0 : sizeof *tracked + key.size;
     }
     return tracked;
 }
@@ -148,22 +128,33 @@ blitzdb_status bzd_optimistic_save(struct bzd_section *section, const struct bzd
     return status == BLITZDB_OK ? bzd_tracked_key_save(tracked) : status;
 }
 
+/** Exchanges the states of the keys that were listed as in use after `end`, or unlists them if that fails. */
+static blitzdb_status exchange_up_to(struct bzd_optimistic *optimistic, const struct bzd_tracked_key *end) {
+    const blitzdb_status status = bzd_tracked_key_exchange(optimistic->in_use, end);
+    if (status != BLITZDB_OK)
+        unlist_up_to(optimistic, end);
+    return status;
+}
+
 /** Puts the transaction's state of a key into the table. */
 static blitzdb_status use(struct bzd_optimistic *optimistic, struct bzd_tracked_key *tracked) {
     if (tracked->is_in_use)
         return BLITZDB_OK;
     list_in_use(optimistic, tracked);
-    blitzdb_status status = bzd_tracked_key_exchange(tracked, tracked->next_in_use);
-    if (status != BLITZDB_OK)
-        unlist_up_to(optimistic, tracked->next_in_use);
-    return status;
+    return exchange_up_to(optimistic, tracked->next_in_use);
 }
 
+/** Works like use() for all keys. It takes them in batches that stay in the cache during an exchange. */
 static blitzdb_status use_all(struct bzd_optimistic *optimistic) {
     blitzdb_status status = BLITZDB_OK;
-    for (struct bzd_tracked_key *tracked = optimistic->keys; tracked != NULL && status == BLITZDB_OK;
-         tracked = tracked->next)
-        status = use(optimistic, tracked);
+    for (struct bzd_tracked_key *tracked = optimistic->tracked.keys;
+         tracked != NULL && status == BLITZDB_OK;) {
+        const struct bzd_tracked_key *end = optimistic->in_use;
+        for (size_t i = 0; i < BZD_TRACKED_BATCH_KEYS && tracked != NULL; i++, tracked = tracked->next)
+            list_in_use(optimistic, tracked);
+        if (optimistic->in_use != end)
+            status = exchange_up_to(optimistic, end);
+    }
     return status;
 }
 
@@ -215,28 +206,21 @@ static uint64_t window_of(const struct bzd_core *core) {
     return (uint64_t)core->checkpoint.windows << 2 | core->checkpoint.window;
 }
 
-static blitzdb_status watch_keys_in_use(struct bzd_section *section) {
-    for (struct bzd_tracked_key *tracked = section->optimistic->in_use; tracked != NULL;
-         tracked = tracked->next_in_use) {
-        tracked->watch.alarm = &section->optimistic->has_conflict;
-        if (tracked->watch.link == NULL &&
-            bzd_shard_watch(tracked->spot.shard, &section->core->env, &tracked->watch) != BLITZDB_OK)
-            return BLITZDB_NO_MEMORY;
-    }
-    return BLITZDB_OK;
-}
-
 blitzdb_status bzd_optimistic_pause(struct bzd_section *section) {
     struct bzd_optimistic *optimistic = section->optimistic;
     struct bzd_core *core = section->core;
     if (!optimistic->is_working)
         return BLITZDB_OK;
-    if (watch_keys_in_use(section) != BLITZDB_OK ||
+    if (!bzd_tracked_table_reserve_links(&optimistic->tracked, &core->store) ||
         bzd_tracked_key_exchange(optimistic->in_use, NULL) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
-    for (struct bzd_tracked_key *tracked = optimistic->in_use; tracked != NULL;
-         tracked = tracked->next_in_use)
+    for (struct bzd_tracked_key *tracked = optimistic->in_use, *batch_end = tracked; tracked != NULL;
+         tracked = tracked->next_in_use) {
+        if (tracked == batch_end)
+            batch_end = bzd_tracked_key_prefetch(tracked, NULL, false);
         note_presence(section, tracked);
+        bzd_tracked_table_watch(&optimistic->tracked, tracked);
+    }
     unlist_up_to(optimistic, NULL);
     if (section->promised > 0)
         bzd_log_withdraw(&core->log, section->promised);
@@ -250,7 +234,7 @@ blitzdb_status bzd_optimistic_pause(struct bzd_section *section) {
 }
 
 static bool has_seen_something(const struct bzd_optimistic *optimistic) {
-    return optimistic->keys != NULL || optimistic->has_seen_all;
+    return optimistic->tracked.keys != NULL || optimistic->has_seen_all;
 }
 
 /**
@@ -262,7 +246,7 @@ static bool can_resume(struct bzd_section *section) {
     struct bzd_core *core = section->core;
     uint8_t *to;
     optimistic->resumed_ms = bzd_now_ms(core);
-    if (atomic_load(&optimistic->has_conflict) || optimistic->due_ms <= optimistic->resumed_ms)
+    if (atomic_load(&optimistic->tracked.has_conflict) || optimistic->due_ms <= optimistic->resumed_ms)
         return false;
     if (optimistic->has_seen_all && optimistic->writes != bzd_store_count_writes(&core->store))
         return false;
@@ -287,7 +271,7 @@ static blitzdb_status work(struct bzd_section *section) {
         return BLITZDB_OK;
     if (optimistic->map_version != bzd_store_map_version(&section->core->store) ||
         (has_seen_something(optimistic) && !can_resume(section))) {
-        atomic_store(&optimistic->has_conflict, has_seen_something(optimistic));
+        atomic_store(&optimistic->tracked.has_conflict, has_seen_something(optimistic));
         unlock(section);
         return BLITZDB_CONDITION_FAILED;
     }
@@ -339,7 +323,7 @@ static bool is_in_use(const struct bzd_section *section, const blitzdb_key *key)
     const struct bzd_slice bytes = bzd_slice_of(key->data, key->size);
     struct bzd_spot spot;
     find_spot(section, key, &spot);
-    const struct bzd_tracked_key *tracked = find(optimistic, &spot, bytes);
+    const struct bzd_tracked_key *tracked = bzd_tracked_table_find(&optimistic->tracked, &spot, bytes);
     return tracked != NULL && tracked->is_in_use;
 }
 
@@ -392,11 +376,11 @@ static void become_ordinary(struct bzd_section *section) {
     struct bzd_optimistic *optimistic = section->optimistic;
     const blitzdb_env *env = &section->core->env;
     unmute(section);
-    for (struct bzd_tracked_key *tracked = optimistic->keys; tracked != NULL; tracked = tracked->next) {
+    bzd_tracked_table_deinit(&optimistic->tracked, &section->core->store);
+    for (struct bzd_tracked_key *tracked = optimistic->tracked.keys; tracked != NULL;
+         tracked = tracked->next) {
         struct bzd_shard *shard = tracked->spot.shard;
         bool is_final = tracked->is_in_use && bzd_tracked_key_is_changed(tracked);
-        if (tracked->watch.link != NULL)
-            bzd_shard_unwatch(shard, env, &tracked->watch);
         if (is_final)
             bzd_shard_note_put(shard, tracked->spot.hash);
         if (is_final && tracked->expired_keys + tracked->expired_fields > 0) {
@@ -413,7 +397,6 @@ static void become_ordinary(struct bzd_section *section) {
         next = block->next;
         bzd_free(env, block);
     }
-    bzd_free(env, optimistic->names);
     section->optimistic = NULL;
 }
 

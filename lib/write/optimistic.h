@@ -16,7 +16,7 @@
 #ifndef BZD_OPTIMISTIC_H
 #define BZD_OPTIMISTIC_H
 
-#include "store/tracked_key.h"
+#include "store/tracked_table.h"
 #include "write/section.h"
 
 struct bzd_key_block;
@@ -24,13 +24,10 @@ struct bzd_parts_log;
 
 /** The bytes for tracked keys that are allocated together with a transaction. */
 enum { BZD_OPTIMISTIC_ROOM_BYTES = 10240 };
-enum { BZD_OPTIMISTIC_BUCKETS = 32 };
 
 struct bzd_optimistic {
-    struct bzd_tracked_key *keys;   /**< all keys that the transaction has added */
-    struct bzd_tracked_key *in_use; /**< the keys that the transaction has used since the last pause */
-    /** A hash table of the keys that are in `blocks`. */
-    struct bzd_watchers *names;
+    struct bzd_tracked_table tracked; /**< all keys that the transaction has added */
+    struct bzd_tracked_key *in_use;   /**< the keys that the transaction has used since the last pause */
     /** The blocks for the keys that do not fit into the first ::BZD_OPTIMISTIC_ROOM_BYTES. */
     struct bzd_key_block *blocks;
     uint8_t *room; /**< the current block of ::BZD_OPTIMISTIC_ROOM_BYTES, for the next keys */
@@ -51,18 +48,17 @@ struct bzd_optimistic {
     int64_t resumed_ms;  /**< when the transaction last resumed, or 0 if it has never paused */
     size_t absent_bytes; /**< the memory for tracking absent keys that were first added after a pause */
     /* The following fields validate the transaction after a pause. */
-    /** The transaction's watches set this flag when another writer changes one of its keys. */
-    _Atomic bool has_conflict;
     int64_t due_ms; /**< None of the transaction's keys expires before this time. */
     uint64_t map_version, window, writes;
     uint32_t unique_indexes_made;
     struct bzd_shard_set shards; /**< the shards of all keys of the transaction */
-    /** A hash table of the keys that fit into the first ::BZD_OPTIMISTIC_ROOM_BYTES. */
-    struct bzd_watch *first_names[BZD_OPTIMISTIC_BUCKETS];
 };
 
-/** Implements blitzdb_section_add_keys(). A zeroed structure with `due_ms` and `room` set is paused and has
- * no keys. */
+/**
+ * Turns a zeroed structure into a paused transaction without keys. `room` has ::BZD_OPTIMISTIC_ROOM_BYTES.
+ */
+void bzd_optimistic_init(struct bzd_optimistic *optimistic, uint8_t *room);
+/** Implements blitzdb_section_add_keys(). */
 blitzdb_status bzd_optimistic_add_keys(struct bzd_section *section, const blitzdb_key *keys, size_t count);
 /** Implements blitzdb_section_pause(). */
 blitzdb_status bzd_optimistic_pause(struct bzd_section *section);

@@ -189,6 +189,7 @@ static blitzdb_status add_beyond_limit(blitzdb *db) {
     blitzdb_section_lift_limit(section);
     (void)blitzdb_section_overhead(section);
     (void)blitzdb_section_time(section);
+    (void)blitzdb_section_has_waiters(section);
     blitzdb_section_allow_pauses(section, 1);
     status = blitzdb_section_log_ahead(section) == BLITZDB_INVALID ? blitzdb_section_handle(section, 0, &db)
                                                                    : BLITZDB_CORRUPT;

@@ -205,7 +205,7 @@ Test(optimistic, outlives_what_does_not_concern_it) {
     OK(exists_text(db, "written"));
 }
 
-/* The first keys are in the transaction's own room and the others in a hash table. */
+/* The first keys and their hash table are in the transaction's own room, and the others are allocated. */
 Test(optimistic, finds_each_of_many_keys_again) {
     enum { COUNT = 60 };
     char names[COUNT][16];

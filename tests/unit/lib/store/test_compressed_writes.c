@@ -54,17 +54,25 @@ static uint64_t data_bytes(void) {
     return stats().entry_bytes + stats().table_bytes;
 }
 
-/* The creation of an index may already have passed the key, so the value must not come back compressed. */
-Test(compressed_writes, a_transaction_that_resumes_while_an_index_is_created_stores_plain_values) {
-    const blitzdb_key key = {"key:7", 5, 0};
-    blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
-    blitzdb_section *section;
+/** Begins an optimistic transaction on one key, and returns its handle. */
+static blitzdb *begin_optimistic(const char *name, blitzdb_section **section_out) {
+    const blitzdb_section_options options = {
+        .struct_size = sizeof options, .keys = &(blitzdb_key){name, strlen(name), 0}, .key_count = 1};
     blitzdb *inside;
-    options.keys = &key;
-    options.key_count = 1;
-    cr_assert_eq(blitzdb_section_begin_optimistic(db, &options, &section), BLITZDB_OK);
-    cr_assert_eq(blitzdb_section_handle(section, 0, &inside), BLITZDB_OK);
-    cr_assert_eq(blitzdb_expire_at(inside, key.data, key.size, mem_env_now_ms(disk) + 1000, 0), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_begin_optimistic(db, &options, section_out), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_handle(*section_out, 0, &inside), BLITZDB_OK);
+    return inside;
+}
+
+/*
+ * The creation of an index may already have passed the key, so the value must not come back compressed. The
+ * key has an expiry in both states, so that its entries have the same size.
+ */
+Test(compressed_writes, a_transaction_that_resumes_while_an_index_is_created_stores_plain_values) {
+    blitzdb_section *section;
+    cr_assert_eq(blitzdb_expire_at(db, "key:7", 5, mem_env_now_ms(disk) + 2000, 0), BLITZDB_OK);
+    blitzdb *inside = begin_optimistic("key:7", &section);
+    cr_assert_eq(blitzdb_expire_at(inside, "key:7", 5, mem_env_now_ms(disk) + 1000, 0), BLITZDB_OK);
     cr_assert_eq(blitzdb_section_pause(section), BLITZDB_OK);
     cr_assert_eq(info().values, KEYS + 1, "the transaction holds a compressed entry of its own");
 
@@ -74,6 +82,23 @@ Test(compressed_writes, a_transaction_that_resumes_while_an_index_is_created_sto
     db->core->store.dictionaries.holds--;
 
     cr_assert_eq(info().values, KEYS - 1);
+}
+
+/* During the pause, compression tries the old value, which has the same size but does not shrink. */
+Test(compressed_writes, a_value_that_a_paused_transaction_commits_is_compressed) {
+    char noise[TEXT_MAX];
+    const size_t size = strlen(record_of(7));
+    for (uint32_t i = 0, state = 1; i < size; i++)
+        noise[i] = (char)((state = state * 1664525 + 1013904223) >> 24);
+    cr_assert_eq(blitzdb_set(db, "key:7", 5, noise, size), BLITZDB_OK);
+    blitzdb_section *section;
+    cr_assert_eq(set_text(begin_optimistic("key:7", &section), "key:7", record_of(7)), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_pause(section), BLITZDB_OK);
+    cr_assert_eq(settle().values, KEYS - 1);
+
+    cr_assert_eq(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT), BLITZDB_OK);
+
+    cr_assert_eq(settle().values, KEYS);
 }
 
 Test(compressed_writes, an_invalid_index_decompresses_and_evicts_nothing) {

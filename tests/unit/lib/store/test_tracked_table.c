@@ -1,0 +1,196 @@
+/* Tests how paused transactions with many keys detect conflicts, commit, and notice waiting threads. */
+#include <errno.h>
+#include <pthread.h>
+#include <sched.h>
+
+#include "write/optimistic.h" /* before the fixture, whose `db` its parameters would shadow */
+
+#include "../collections/collection_fixture.h"
+
+TestSuite(tracked_table, .init = fixture_open, .fini = fixture_close, .timeout = 120);
+
+/* With this many keys, the table grows twice. */
+enum { KEYS = 150 };
+
+/** Begins a transaction that sets the keys from `first` up to `end` to "new", and pauses after every 40. */
+static blitzdb_section *write_and_pause(unsigned first, unsigned end) {
+    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    blitzdb_section *section;
+    blitzdb *inside;
+    OK(blitzdb_section_begin_optimistic(db, &options, &section));
+    OK(blitzdb_section_handle(section, 0, &inside));
+    for (unsigned key = first; key < end; key++) {
+        OK(blitzdb_section_add_keys(section, &(blitzdb_key){&key, sizeof key, 0}, 1));
+        OK(blitzdb_set(inside, &key, sizeof key, T("new")));
+        if (key % 40 == 0)
+            OK(blitzdb_section_pause(section));
+    }
+    OK(blitzdb_section_pause(section));
+    return section;
+}
+
+static blitzdb_status commit(blitzdb_section *section) {
+    return blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
+}
+
+static void set_old(unsigned first, unsigned end) {
+    for (unsigned key = first; key < end; key++)
+        OK(blitzdb_set(db, &key, sizeof key, T("older")));
+}
+
+static unsigned count_new(void) {
+    unsigned count = 0;
+    for (unsigned key = 0; key < KEYS; key++) {
+        char text[8] = "";
+        count += blitzdb_get(db, &key, sizeof key, text, 7, NULL) == BLITZDB_OK && strcmp(text, "new") == 0;
+    }
+    return count;
+}
+
+static void assert_nothing_is_watched(void) {
+    for (uint32_t i = 0; i < db->core->store.shard_count; i++)
+        cr_assert(db->core->store.shards[i].tracked_links == NULL && db->core->store.shards[i].watched == 0);
+}
+
+Test(tracked_table, a_write_to_any_of_its_keys_and_to_no_other_is_a_conflict) {
+    for (unsigned key = 0; key < KEYS; key++) {
+        blitzdb_section *section = write_and_pause(0, KEYS);
+        set_old(key, key + 1);
+        cr_assert_eq(commit(section), BLITZDB_CONDITION_FAILED, "key %u", key);
+    }
+    cr_assert_eq(count_new(), 0);
+
+    blitzdb_section *section = write_and_pause(0, KEYS);
+    set_old(KEYS, 100 * KEYS);
+    OK(commit(section));
+
+    cr_assert_eq(count_new(), KEYS);
+    assert_nothing_is_watched();
+}
+
+/* For some sizes of the name, two of the keys have the same tag and neighboring slots. */
+Test(tracked_table, equal_names_in_different_keyspaces_are_different_keys) {
+    enum { KEYSPACES = 16 };
+    static const char name[1000];
+    for (size_t size = 0; size < sizeof name; size++) {
+        blitzdb_section *section = write_and_pause(0, 0);
+        for (unsigned keyspace = 0; keyspace < KEYSPACES; keyspace++)
+            OK(blitzdb_section_add_keys(section, &(blitzdb_key){name, size, keyspace}, 1));
+        blitzdb *inside;
+        OK(blitzdb_section_handle(section, 0, &inside));
+        cr_assert_eq(inside->section->optimistic->tracked.count, KEYSPACES);
+        OK(blitzdb_section_rollback(section));
+    }
+}
+
+/* The transaction that ends first is at the beginning, in the middle or at the end of each shard's list. */
+Test(tracked_table, the_end_of_one_transaction_leaves_the_others_watching) {
+    for (unsigned first = 0; first < 3; first++) {
+        const unsigned loser = (first + 1) % 3, winner = (first + 2) % 3;
+        blitzdb_section *sections[3];
+        for (unsigned i = 0; i < 3; i++)
+            sections[i] = write_and_pause(i * KEYS, (i + 1) * KEYS);
+
+        OK(commit(sections[first]));
+        set_old(loser * KEYS, loser * KEYS + 1);
+
+        cr_assert_eq(commit(sections[loser]), BLITZDB_CONDITION_FAILED);
+        OK(commit(sections[winner]));
+        assert_nothing_is_watched();
+    }
+}
+
+/* Transactions and watches share the filter of a shard, which neither may clear while the other needs it. */
+Test(tracked_table, a_transaction_and_a_watch_outlive_each_other) {
+    const unsigned key = 1;
+    blitzdb_watch *watch;
+    OK(blitzdb_watch_create(db, &key, sizeof key, &watch));
+    OK(blitzdb_section_rollback(write_and_pause(key, key + 1)));
+    set_old(key, key + 1);
+    const blitzdb_section_options options = {
+        .struct_size = sizeof options, .watches = &watch, .watch_count = 1};
+    blitzdb_section *section;
+    cr_assert_eq(blitzdb_section_begin(db, &options, &section), BLITZDB_CONDITION_FAILED);
+
+    section = write_and_pause(key, key + 1);
+    blitzdb_watch_destroy(watch);
+    set_old(key, key + 1);
+
+    cr_assert_eq(commit(section), BLITZDB_CONDITION_FAILED);
+}
+
+/* A flush removes a few keys one by one, and many keys at once. */
+Test(tracked_table, a_flush_is_a_conflict_only_if_a_key_existed) {
+    for (unsigned way = 0; way < 4; way++) {
+        const bool existed = way % 2 != 0;
+        OK(blitzdb_flush_all(db));
+        set_old(KEYS, KEYS + (way < 2 ? 1 : 20000));
+        set_old(KEYS / 2, KEYS / 2 + existed);
+        blitzdb_section *section = write_and_pause(0, KEYS);
+
+        OK(blitzdb_flush_all(db));
+
+        cr_assert_eq(commit(section), existed ? BLITZDB_CONDITION_FAILED : BLITZDB_OK, "way %u", way);
+    }
+}
+
+Test(tracked_table, the_removal_of_a_key_that_had_expired_is_no_conflict) {
+    const unsigned key = 1;
+    set_old(key, key + 1);
+    OK(blitzdb_expire_at(db, &key, sizeof key, mem_env_now_ms(disk) + 10, 0));
+    mem_env_advance_ms(disk, 1000);
+    blitzdb_section *section = write_and_pause(key, key + 1);
+    cr_assert_eq(count_keys(db), 1);
+
+    for (uint32_t i = 0, next_ms; i < 200; i++)
+        OK(blitzdb_pump(db, &next_ms));
+
+    cr_assert_eq(count_keys(db), 0);
+    OK(commit(section));
+}
+
+/* The commit puts the keys into the store in several batches, and an allocation fails in any one of them. */
+Test(tracked_table, a_commit_without_memory_changes_all_keys_or_none) {
+    set_old(0, KEYS);
+    unsigned refusals = 0;
+    for (struct mem_env_fault fault = {.call = MEM_CALL_ANY_MEMORY, .nth = 1, .error = ENOMEM};;
+         fault.nth++) {
+        blitzdb_section *section = write_and_pause(0, KEYS);
+        mem_env_fail(disk, &fault);
+        const blitzdb_status status = commit(section);
+        mem_env_disarm(disk);
+        cr_assert_eq(count_new(), status == BLITZDB_OK ? KEYS : 0);
+        if (status == BLITZDB_OK)
+            break;
+        /* If the log has no memory for the records, the transaction reports a conflict. */
+        cr_assert(status == BLITZDB_NO_MEMORY || status == BLITZDB_CONDITION_FAILED);
+        refusals++;
+    }
+    cr_assert_geq(refusals, KEYS);
+}
+
+static void *read_key(void *key) {
+    cr_assert_eq(blitzdb_exists(db, key, sizeof(unsigned)), BLITZDB_NOT_FOUND);
+    return NULL;
+}
+
+/* The keys are enough to reach every shard. */
+Test(tracked_table, only_the_holder_of_a_lock_has_waiters) {
+    cr_assert_eq(blitzdb_section_has_waiters(NULL), 0);
+    blitzdb_section *paused = write_and_pause(KEYS, 2 * KEYS);
+    for (unsigned key = 0; key < 40; key++) {
+        pthread_t reader;
+        blitzdb_section *section = write_and_pause(0, 0);
+        OK(blitzdb_section_add_keys(section, &(blitzdb_key){&key, sizeof key, 0}, 1));
+        cr_assert_eq(blitzdb_section_has_waiters(section), 0);
+
+        cr_assert_eq(pthread_create(&reader, NULL, read_key, &key), 0);
+        while (!blitzdb_section_has_waiters(section))
+            sched_yield();
+
+        cr_assert_eq(blitzdb_section_has_waiters(paused), 0);
+        OK(blitzdb_section_rollback(section));
+        cr_assert_eq(pthread_join(reader, NULL), 0);
+    }
+    OK(blitzdb_section_rollback(paused));
+}
