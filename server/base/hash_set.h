@@ -24,4 +24,10 @@ bool bzs_hash_set_add(struct bzs_hash_set *set, uint64_t hash);
 
 bool bzs_hash_set_contains(const struct bzs_hash_set *set, uint64_t hash);
 
+/** Begins to load the slot at which a search for a hash starts. */
+static inline void bzs_hash_set_prefetch(const struct bzs_hash_set *set, uint64_t hash) {
+    if (set->slot_count > 0)
+        __builtin_prefetch(&set->slots[hash & (set->slot_count - 1)]);
+}
+
 #endif

@@ -257,7 +257,8 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/session/login blitzdb_server_core)
     blitzdb_add_unit_test(server/session/modes blitzdb_server_core)
     blitzdb_add_unit_test(server/session/execution blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
-                          -Wl,--wrap=clock_gettime,--wrap=blitzdb_section_pause)
+                          -Wl,--wrap=clock_gettime,--wrap=blitzdb_section_pause
+                          -Wl,--wrap=blitzdb_section_has_waiters)
     blitzdb_add_unit_test(server/settings/config_files blitzdb_server_core)
     blitzdb_add_unit_test(server/settings/config_memory blitzdb_server_core
                           -Wl,--wrap=strdup,--wrap=asprintf,--wrap=__asprintf_chk)

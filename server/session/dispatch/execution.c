@@ -90,9 +90,9 @@ static void register_script(const struct bzs_execution *execution, struct bzs_of
  * use them.
  */
 static void postpone_last_keys(struct bzs_execution_script *script, struct bzs_scope *scope) {
-    enum { FIRST_KEYS_MAX = 1024, TRACKING_BYTES_MAX = 320 };
+    enum { FIRST_KEYS_MAX = 1024 };
     while (scope->count > FIRST_KEYS_MAX)
-        script->exempt_bytes += TRACKING_BYTES_MAX + scope->keys[--scope->count].size;
+        script->exempt_bytes += BZS_TRACKED_KEY_BYTES_MAX + scope->keys[--scope->count].size;
 }
 
 struct bzs_execution *bzs_execution_begin(struct bzs_call *call, unsigned flags) {

@@ -5,9 +5,10 @@
 #include "session/shared/offloaded_scripts.h"
 
 enum {
-    SHORT_NS = 2000000,    /* how long a run may take before it first yields */
-    UNMETERED_NS = 250000, /* After this part of SHORT_NS, only processor time counts. */
-    SLICE_NS = 100000,     /* the time between later yields */
+    SHORT_NS = 2000000,        /* how long a run may take before it first yields */
+    UNMETERED_NS = 250000,     /* After this part of SHORT_NS, only processor time counts. */
+    SLICE_NS = 100000,         /* the time between later yields */
+    UNCONTENDED_NS = 32000000, /* the latest time for a run's first pause */
     /* A slice (the time between yields) is at least this multiple of the last pause's cost. */
     PAUSE_SHARE = 4,
     POLL_NS = 5000000,   /* how often a waiting script checks for kills and CLIENT PAUSE */
@@ -38,9 +39,12 @@ static bool refuse(struct bzs_execution *execution, blitzdb_status status, const
 /* ---- Beginning ---- */
 
 static void note_keys(struct bzs_execution *execution, const struct bzs_scope *scope) {
-    if (execution->offloaded != NULL)
-        bzs_offloaded_scripts_note_keys(execution->call->server, execution->offloaded,
-                                        scope->whole ? NULL : scope->keys, scope->count);
+    if (execution->offloaded == NULL)
+        return;
+    bzs_offloaded_scripts_note_keys(execution->call->server, execution->offloaded,
+                                    scope->whole ? NULL : scope->keys, scope->count);
+    for (size_t i = 0; i < scope->count; i++)
+        execution->run.key_bytes += BZS_TRACKED_KEY_BYTES_MAX + scope->keys[i].size;
 }
 
 static uint32_t kind_of(unsigned flags) {
@@ -94,6 +98,7 @@ bool bzs_execution_begin_section(struct bzs_execution *execution, struct bzs_sco
 static bool pause_section(struct bzs_execution *execution) {
     execution->run.is_paused =
         execution->run.is_paused || blitzdb_section_pause(execution->run.section) == BLITZDB_OK;
+    execution->run.has_paused |= execution->run.is_paused;
     return execution->run.is_paused;
 }
 
@@ -164,16 +169,35 @@ static bool keeps_locks(const struct bzs_execution *execution) {
            (raft_status == NULL || !raft_status->is_taking_over);
 }
 
-enum bzs_script_action bzs_execution_yield(struct bzs_execution *execution) {
+/**
+ * Returns true if a run should put off its first pause, because no thread needs its locks. Pausing a write
+ * can cost more than the write itself. The limits bound how long that pause delays the first waiter, and
+ * the memory for the keys, which `script-memory-limit` counts only after a pause.
+ */
+static bool is_uncontended(const struct bzs_execution *execution) {
+    enum { LIMIT_TO_KEYS_RATIO = 16 };
+    const struct bzs_execution_run *run = &execution->run;
+    const size_t limit = (size_t)execution->call->server->config->script_memory_max;
+    return !run->has_paused && run->now_ns - run->begin_ns < UNCONTENDED_NS &&
+           run->key_bytes < limit / LIMIT_TO_KEYS_RATIO && !blitzdb_section_has_waiters(run->section);
+}
+
+/** Yields. `may_keep_locks` says that the script will soon yield again, and so would notice a waiter. */
+static enum bzs_script_action yield(struct bzs_execution *execution, bool may_keep_locks) {
     if (bzs_execution_action(execution) != BZS_SCRIPT_CONTINUE)
         return bzs_execution_action(execution);
     execution->run.is_long = true;
-    if (execution->offloaded != NULL && (keeps_locks(execution) || pause_timed(execution)))
+    if (execution->offloaded != NULL &&
+        (keeps_locks(execution) || (may_keep_locks && is_uncontended(execution)) || pause_timed(execution)))
         check_interruptions(execution);
     else if (!execution->may_offload || !bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD))
         abort_if_overdue(execution);
     begin_slice(execution);
     return bzs_execution_action(execution);
+}
+
+enum bzs_script_action bzs_execution_yield(struct bzs_execution *execution) {
+    return yield(execution, false);
 }
 
 /**
@@ -183,12 +207,12 @@ enum bzs_script_action bzs_execution_yield(struct bzs_execution *execution) {
 enum bzs_script_action bzs_execution_yield_if_long(struct bzs_execution *execution) {
     struct bzs_execution_run *run = &execution->run;
     if (run->is_long && run->due_cpu_ns == 0)
-        return bzs_execution_yield(execution);
+        return yield(execution, true);
     const int64_t cpu_ns = bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID);
     if (run->due_cpu_ns == 0)
         run->due_cpu_ns = cpu_ns + SHORT_NS - UNMETERED_NS;
     if (cpu_ns >= run->due_cpu_ns)
-        return bzs_execution_yield(execution);
+        return yield(execution, true);
     run->due_ns = run->now_ns + run->due_cpu_ns - cpu_ns;
     return bzs_execution_action(execution);
 }

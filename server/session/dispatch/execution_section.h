@@ -35,6 +35,9 @@ enum bzs_script_action {
  */
 enum { BZS_EXECUTION_FREE_RETRIES = 3 };
 
+/** The library needs at most this much memory to track a key, in addition to the key's own bytes. */
+enum { BZS_TRACKED_KEY_BYTES_MAX = 256 };
+
 /** The outcome of a run. With every outcome but the first, the run has been rolled back. */
 enum bzs_run_outcome {
     BZS_RUN_VALID,
@@ -76,7 +79,8 @@ struct bzs_execution {
         int64_t due_cpu_ns;   /**< the thread's processor time before which the run does not yield, or 0 */
         int64_t pausing_ns;   /**< the processor time that the last pause took */
         size_t written_bytes; /**< an estimate of the memory that the writes take */
-        bool is_paused, is_long, wrote;
+        size_t key_bytes;     /**< an upper bound of the memory for the keys of an offloaded run */
+        bool is_paused, has_paused, is_long, wrote;
         bool wrote_unnoted;   /**< Some written keys were not recorded for serving blocked clients. */
         bool wrote_untracked; /**< The script wrote while no client used tracking. */
     } run;

@@ -58,6 +58,18 @@ static void add(struct bzs_server *server, struct bzs_offloaded_script *script, 
         pthread_mutex_unlock(&server->offloaded_scripts.mutex);
 }
 
+/**
+ * Notes a key before the script has a claim. Nobody reads the set yet, so each hash is added one call later,
+ * when its slot has been loaded into the cache.
+ */
+static void add_later(struct bzs_server *server, struct bzs_offloaded_script *script, uint64_t hash) {
+    if (script->has_pending_hash)
+        add(server, script, &script->pending_hash);
+    script->pending_hash = hash;
+    script->has_pending_hash = true;
+    bzs_hash_set_prefetch(&script->used_keys, hash);
+}
+
 void bzs_offloaded_scripts_note_keys(struct bzs_server *server, struct bzs_offloaded_script *script,
                                      const blitzdb_key *keys, size_t count) {
     if (keys == NULL || script->used_keys.count > USED_KEYS_MAX) {
@@ -66,13 +78,18 @@ void bzs_offloaded_scripts_note_keys(struct bzs_server *server, struct bzs_offlo
     }
     for (size_t i = 0; i < count && !script->uses_all_keys; i++) {
         const uint64_t hash = hash_of(server, &keys[i]);
-        if (!bzs_hash_set_contains(&script->used_keys, hash))
+        if (script->claim == BZS_CLAIM_NOTHING)
+            add_later(server, script, hash);
+        else if (!bzs_hash_set_contains(&script->used_keys, hash))
             add(server, script, &hash);
     }
 }
 
 void bzs_offloaded_scripts_claim(struct bzs_server *server, struct bzs_offloaded_script *script,
                                  enum bzs_claim claim) {
+    if (script->has_pending_hash)
+        add(server, script, &script->pending_hash);
+    script->has_pending_hash = false;
     if (script->claim == BZS_CLAIM_NOTHING)
         bzs_hub_count_claims(&server->hub, 1);
     pthread_mutex_lock(&server->offloaded_scripts.mutex);

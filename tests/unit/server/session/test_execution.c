@@ -94,6 +94,7 @@ Test(execution, happens_once_or_is_refused_without_memory) {
 enum { COMMANDS = 200, COMMAND_NS = 100000, PAUSE_NS = 1000000 };
 
 static _Thread_local long cpu_ns, delay_s;
+static _Atomic int64_t frozen_ns; /* If this is not 0, it is the time of the monotonic clock. */
 static unsigned pauses;
 
 int __real_clock_gettime(clockid_t clock, struct timespec *time_out);
@@ -104,7 +105,9 @@ blitzdb_status __wrap_blitzdb_section_pause(blitzdb_section *section);
 int __wrap_clock_gettime(clockid_t clock, struct timespec *time_out) {
     int result = __real_clock_gettime(clock, time_out);
     if (clock == CLOCK_THREAD_CPUTIME_ID)
-        *time_out = (struct timespec){.tv_nsec = cpu_ns};
+        *time_out = (struct timespec){cpu_ns / 1000000000, cpu_ns % 1000000000};
+    else if (clock == CLOCK_MONOTONIC && frozen_ns != 0)
+        *time_out = (struct timespec){frozen_ns / 1000000000, frozen_ns % 1000000000};
     else if (clock == CLOCK_MONOTONIC)
         time_out->tv_sec += delay_s;
     return result;
@@ -150,6 +153,99 @@ Test(execution, makes_progress_between_expensive_pauses) {
     cr_assert_not_null(strstr(ask(&talk, "GET n"), "$3\r\n200"));
     cr_assert(pauses >= 4 && pauses <= 8, "%u pauses", pauses);
     end_talk(&talk);
+    close_worker();
+}
+
+/* ---- The first pause ---- */
+
+/** A script with 100 commands, and the number of the command at which it must first pause. */
+static const struct pause_case {
+    int64_t command_ns;
+    size_t key_size;
+    int waiter_at, yield_at; /**< the command at which a thread waits, or at which the script asks to yield */
+    int expected;
+} * pause_case;
+
+static int command_number, first_pause_at;
+
+int fake_has_waiters(const blitzdb_section *section) __asm__("__wrap_blitzdb_section_has_waiters");
+
+int fake_has_waiters(const blitzdb_section *section) {
+    (void)section;
+    return pause_case != NULL && command_number == pause_case->waiter_at;
+}
+
+static void run_reading_script(struct bzs_call *call) {
+    static const char key[1 << 20];
+    const struct bzs_slice exists[] = {{"exists", 6}, {key, pause_case->key_size}};
+    struct bzs_slice answer;
+    struct bzs_execution *execution = bzs_execution_begin(call, 0);
+    if (bzs_execution_offload_at_once(execution))
+        return;
+    execution->run.is_long = true;
+    pauses = 0; /* The rollback on the worker may have counted as one. */
+    for (command_number = 1; command_number <= 100; command_number++) {
+        (void)bzs_execution_call(execution, exists, 2, &answer);
+        frozen_ns += pause_case->command_ns;
+        (void)(command_number == pause_case->yield_at ? bzs_execution_yield(execution)
+                                                      : bzs_execution_tick(execution));
+        cpu_ns += 5 * PAUSE_NS;
+        first_pause_at = first_pause_at == 0 && pauses > 0 ? command_number : first_pause_at;
+    }
+    bzs_reply_null(call->reply);
+}
+
+/* After its first pause, a script pauses regularly even if no thread waits. */
+Test(execution, first_pauses_for_a_waiter_or_at_a_limit) {
+    static const struct bzs_command family[] = {
+        {.name = "reading", .handler = run_reading_script, .arity = 1, .traits = BZS_RUNS_SCRIPT},
+        {.name = NULL}};
+    static const struct pause_case cases[] = {
+        {.command_ns = 300000, .key_size = 1, .expected = 0},
+        {.command_ns = 300000, .key_size = 1, .waiter_at = 7, .expected = 7},
+        {.command_ns = 300000, .key_size = 1, .yield_at = 9, .expected = 9},
+        {.command_ns = 700000, .key_size = 1, .expected = 46},
+        {.command_ns = 300000, .key_size = (1 << 20) - 1, .expected = 16},
+    };
+    struct talk talk;
+    bzs_families_declare();
+    cr_assert(bzs_command_add_table(family));
+    sem_init(&is_back, 0, 0);
+    frozen_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    open_worker();
+    worker.owner = &owner;
+    begin_talk(&talk);
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        pause_case = &cases[i];
+        first_pause_at = 0;
+        (void)run_with(&talk, "READING", -1);
+        cr_assert_eq(first_pause_at, pause_case->expected, "case %zu: %d", i, first_pause_at);
+        cr_assert(first_pause_at == 0 || pauses > 3, "case %zu: %u pauses", i, pauses);
+    }
+
+    frozen_ns = 0;
+    end_talk(&talk);
+    close_worker();
+}
+
+/* ---- Claims ---- */
+
+Test(execution, a_claim_covers_the_keys_from_before_and_after_it) {
+    const blitzdb_key keys[] = {{"a", 1, 0}, {"b", 1, 0}, {"c", 1, 0}, {"unused", 6, 0}};
+    struct bzs_offloaded_script script = {0};
+    open_worker();
+    bzs_offloaded_scripts_add(server, &script);
+
+    bzs_offloaded_scripts_note_keys(server, &script, keys, 2);
+    bzs_offloaded_scripts_claim(server, &script, BZS_CLAIM_KEYS);
+    bzs_offloaded_scripts_note_keys(server, &script, keys + 2, 1);
+
+    for (size_t i = 0; i < 4; i++) {
+        const struct bzs_intended_access write = {.writes = true, .keys = &keys[i], .count = 1};
+        cr_assert_eq(bzs_offloaded_scripts_find_claim(server, &write).busy != NULL, i < 3, "key %zu", i);
+    }
+    bzs_offloaded_scripts_remove(server, &script);
     close_worker();
 }
 
