@@ -39,10 +39,11 @@ set(long_tests
     style/lint debian/packages package/optimized package/release crash/power_loss integration/end_to_end
     integration/failover package/musl package/fetch package/subdirectory model/spin crash/sync_mutants
     integration/faults_strace stress/recovery_stress package/single package/abi_notices package/meson
-    integration/transfer crash/fault_sweep package/instructions integration/sharding_large_keys
-    integration/large_changes integration/group_users stress/eviction_stress crash/model_test_compressed
-    crash/model_test integration/access_property integration/import_follow integration/sharding package/headers
-    integration/group integration/binding_cpp crash/kill crash/corruption_sweep integration/console_browser
+    integration/transfer integration/background_commands crash/fault_sweep package/instructions
+    integration/sharding_large_keys integration/large_changes integration/group_users stress/eviction_stress
+    crash/model_test_compressed crash/model_test integration/access_property integration/import_follow
+    integration/sharding package/headers integration/group
+    integration/binding_cpp crash/kill crash/corruption_sweep integration/console_browser
     integration/binding_node integration/tls integration/group_tools crash/growth_sweep crash/command_sweep
     crash/simulate stress/commit_stress stress/linearizability stress/database_stress integration/differential
     crash/call_sweep integration/bad_inputs integration/soak_descriptors integration/crossfire integration/pushes

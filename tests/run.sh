@@ -124,27 +124,30 @@ note() {
     echo "$1: $2 passed, $3 failed${4:-}" >>"$scratch/summary"
 }
 
-# Builds a preset. The documentation has a folder of its own, because dev is tested while it is made.
+# build PRESET NICENESS: the documentation has a folder of its own, because dev is tested while it is made.
 build() {
     case $1 in
-    docs) cmake --preset dev -B build/docs && cmake --build build/docs --target docs ;;
+    docs) cmake --preset dev -B build/docs && nice -n "$2" cmake --build build/docs --target docs ;;
     *)
         cmake --preset "$1" -DBLITZDB_REQUIRE_FEATURES=ON -DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld &&
-            cmake --build --preset "$1" --parallel "$jobs"
+            nice -n "$2" cmake --build --preset "$1" --parallel "$jobs"
         ;;
     esac
 }
 
 # Builds presets one after the other, new folders with Ninja, and says of each when it is done: PRESET STATUS.
-# The released server is built beside the first one.
+# The released server is built beside the first one. The later builds have the lowest priority, so that they fill the
+# time in which the tests of the earlier presets leave a processor idle.
 build_all() {
     build_released_server &
     released=$!
+    niceness=0
     for preset; do
-        CMAKE_GENERATOR=Ninja build "$preset" >"$scratch/$preset.log" 2>&1 </dev/null
+        CMAKE_GENERATOR=Ninja build "$preset" "$niceness" >"$scratch/$preset.log" 2>&1 </dev/null
         status=$?
         [ -z "$released" ] || wait "$released" || note released-0.1.1 0 1 " (build)"
         released=
+        niceness=19
         echo "$preset $status"
     done
 }

@@ -15,6 +15,9 @@ command -v musl-gcc >/dev/null && test -f "$sodium" || exit 77
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-musl-XXXXXX")
 trap 'rm -rf "$scratch"' EXIT
 
+# Ninja needs less time for each file than make.
+! command -v ninja >/dev/null || export CMAKE_GENERATOR=Ninja
+
 # quietly COMMAND...: prints the output of the command only if it fails.
 quietly() {
     "$@" >"$scratch/log" 2>&1 && return

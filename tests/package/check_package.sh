@@ -176,7 +176,7 @@ check_fetch() {
     fi
     grep -x 'CMAKE_BUILD_TYPE:STRING=' "$scratch/build/CMakeCache.txt"
 
-    # A project that chooses a level of optimization gets that level. check_meson runs an optimized build.
+    # A project that chooses a level of optimization gets that level. check_release runs an optimized build.
     use_cmake "$@" -DCMAKE_C_FLAGS=-O0
     if grep -q -e ' -O3 ' "$scratch/build/compile_commands.json"; then
         echo "the library ignores the project's level of optimization"
@@ -194,7 +194,7 @@ check_meson() {
     mkdir -p "$scratch/project/subprojects"
     ln -s "$source" "$scratch/project/subprojects/blitzdb"
     cp "$consumer/consumer.c" "$consumer/meson.build" "$scratch/project"
-    CC=$cc quietly meson setup "$scratch/build" "$scratch/project" --prefix "$prefix"
+    CC=$cc quietly meson setup "$scratch/build" "$scratch/project" --buildtype debug --prefix "$prefix"
     quietly meson install -C "$scratch/build"
     run "$prefix/bin/consumer"
 }
