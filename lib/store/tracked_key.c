@@ -222,8 +222,8 @@ blitzdb_status bzd_tracked_key_build_other(struct bzd_tracked_key *tracked, bool
 /**
  * Returns true if the entry in the table can take the other state in place, because the two differ only in
  * their expiry times and in values of the same size. That excludes large strings and compressed values, whose
- * entries do not hold the value itself. It also excludes collections whose deadlines the shard would have to
- * count again.
+ * entries do not hold the value itself. It also excludes a collection if the shard would have to count its
+ * deadlines again, or if a read view would have to be charged for keeping it.
  */
 static bool can_exchange_in_place(const struct bzd_tracked_key *tracked, bzd_ref ref, const uint8_t *block) {
     const struct bzd_shard *shard = tracked->spot.shard;
@@ -231,8 +231,9 @@ static bool can_exchange_in_place(const struct bzd_tracked_key *tracked, bzd_ref
     if (ref == 0 || other == NULL || block[0] != other[0] ||
         bzd_entry_block_size(block) != bzd_entry_block_size(other) || bzd_shard_guards(shard, ref))
         return false;
-    return !bzd_entry_has_anchor(block) || (block[1] == other[1] && !bzd_entry_is_string(block) &&
-                                            !bzd_entry_is_compressed(block) && !shard->has_deadlines);
+    return !bzd_entry_has_anchor(block) ||
+           (block[1] == other[1] && !bzd_entry_is_string(block) && !bzd_entry_is_compressed(block) &&
+            !shard->has_deadlines && !bzd_shard_has_views(shard));
 }
 
 /** Exchanges the values and the expiry times of the two states. */

@@ -167,3 +167,22 @@ Test(tracked_key, a_read_view_from_the_pause_keeps_the_old_state) {
     cr_assert_str_eq(get_text(blitzdb_read_view_handle(view, 0), "key"), "old");
     blitzdb_read_view_close(view);
 }
+
+Test(tracked_key, a_read_view_from_the_pause_is_charged_for_the_collection_that_it_keeps) {
+    blitzdb_read_view *view;
+    blitzdb_read_view_info info = BLITZDB_READ_VIEW_INFO_INIT;
+    blitzdb_key_info old = BLITZDB_KEY_INFO_INIT;
+    fill("key", HASH, 0, 20000, 0);
+    OK(blitzdb_inspect(db, T("key"), &old));
+    begin();
+    OK(del_text(inside, "key"));
+    OK(add(inside, "key", HASH, "a=1", 0));
+    OK(blitzdb_section_pause(section));
+    OK(blitzdb_read_view_open(db, NULL, &view));
+
+    commit();
+
+    OK(blitzdb_read_view_describe(view, &info));
+    cr_assert_geq(info.memory_bytes, old.memory_bytes);
+    blitzdb_read_view_close(view);
+}
