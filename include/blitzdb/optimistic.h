@@ -49,8 +49,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_begin_optimistic(
     blitzdb *db, const blitzdb_section_options *options, blitzdb_section **section_out);
 
 /**
- * @brief Locks keys for an optimistic transaction, which may use them until it next calls a function
- * that this header declares.
+ * @brief Locks keys for an optimistic transaction, which may use them until it adds keys again, pauses or
+ * ends.
  *
  * If a lock cannot be taken in the lock order, the transaction pauses while it waits. Therefore two
  * transactions never deadlock.

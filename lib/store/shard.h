@@ -75,7 +75,7 @@ struct bzd_shard {
     uint32_t sweep_changed;                /**< how many of these entries it has moved */
     uint32_t sweep_drain; /**< the arena's drain number when the pass began, or 0 if it had no drain */
     bool sweep_repeats;   /**< This pass began at once, because the previous one moved many entries. */
-    bool is_muted;        /**< Changes may still be rolled back, so `watchers` are not told. */
+    bool is_muted; /**< Changes may still be rolled back, so neither watches nor transactions are told. */
     /** Tells which partitions are due. It is an index of deadlines in which keyspaces take the place of
      * buckets. */
     struct bzd_deadlines schedule;

@@ -3,9 +3,9 @@
  * @brief The hash table of the keys that an optimistic transaction tracks (tracked_key.h).
  *
  * The table also detects conflicts. When the transaction pauses, it attaches the table to the shards of its
- * keys, and a writer in such a shard looks up the hash of its own key there. The keys therefore need no watch
- * each (watch.h), but a write costs one lookup for each transaction that has paused with keys in its shard.
- * A collision of hashes can cause a needless conflict, but no change is ever missed.
+ * keys, and a writer in such a shard looks up the hash of its own key there. The keys therefore do not need
+ * individual watches (watch.h), but a write costs one lookup for each transaction that has paused with keys
+ * in its shard. A collision of hashes can cause a needless conflict, but no change is ever missed.
  *
  * The transaction changes the table only while it has locked all those shards, so the lock of any one of them
  * is enough to read it.

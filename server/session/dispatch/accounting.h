@@ -117,7 +117,7 @@ static inline bool bzs_timing_batch_accepts(const struct bzs_timing_batch *batch
 
 /**
  * Returns true if a call writes the key in its argument 1, and uses no other key. Commands with variable
- * flags do not count, because it would take too long to find out what they do.
+ * flags do not count, because their options would have to be parsed.
  */
 static inline bool bzs_call_writes_one_key(const struct bzs_call *call) {
     return (call->command->flags & BZS_WRITE) != 0 && call->command->has_one_key &&

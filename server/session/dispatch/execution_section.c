@@ -171,8 +171,9 @@ static bool keeps_locks(const struct bzs_execution *execution) {
 
 /**
  * Returns true if a run should put off its first pause, because no thread needs its locks. Pausing a write
- * can cost more than the write itself. The limits bound how long that pause delays the first waiter, and
- * the memory for the keys, which `script-memory-limit` counts only after a pause.
+ * can cost more than the write itself. The time is limited, because the first waiter must wait until all
+ * writes so far are hidden. The memory for the keys is limited, because `script-memory-limit` counts it only
+ * after a pause.
  */
 static bool is_uncontended(const struct bzs_execution *execution) {
     enum { LIMIT_TO_KEYS_RATIO = 16 };

@@ -59,8 +59,8 @@ static void add(struct bzs_server *server, struct bzs_offloaded_script *script, 
 }
 
 /**
- * Notes a key before the script has a claim. Nobody reads the set yet, so each hash is added one call later,
- * when its slot has been loaded into the cache.
+ * Notes a key before the script has a claim. Nobody reads the set yet, so a hash is added only when the next
+ * key is noted. Its slot is in the cache by then.
  */
 static void add_later(struct bzs_server *server, struct bzs_offloaded_script *script, uint64_t hash) {
     if (script->has_pending_hash)
