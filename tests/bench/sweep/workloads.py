@@ -296,10 +296,11 @@ def transactions() -> Iterator[Workload]:
                    20000, "bytes", **HEAVY)
 
 
-def script(name: str, source: str, call: Callable[[Step], str], size: int, unit: str, fill: Fill = once()) -> Workload:
+def script(name: str, source: str, call: Callable[[Step], str], size: int, unit: str, fill: Fill = once(),
+           pipeline: int = 8, clients: int = 4) -> Workload:
     digest = hashlib.sha1(source.encode()).hexdigest()
     return Workload("scripting", name, lambda s: f"EVALSHA {digest} {call(s)}", size, unit,
-                    chain(fill, once(("SCRIPT", "LOAD", source))), pipeline=8)
+                    chain(fill, once(("SCRIPT", "LOAD", source))), pipeline, clients)
 
 
 def scripts() -> Iterator[Workload]:
@@ -310,6 +311,12 @@ def scripts() -> Iterator[Workload]:
                  return redis.call('PEXPIRE', KEYS[1], 900000)""", lambda s: f"1 key:{s.any} {VALUE}", 1000, "keys", KEYS)
     yield script("many-calls", "for i = 1, ARGV[1] do redis.call('HINCRBY', KEYS[1], i, 1) end",
                  lambda s: f"1 hash {s.size}", 5, "calls")
+    for name, clients in ("many-keys", 1), ("many-keys-contended", 2):
+        yield script(name, "for i = 1, ARGV[1] do redis.call('SET', 'page:' .. i, ARGV[2], 'EX', 900) end",
+                     lambda s: f"0 {s.size} {VALUE}", 500, "keys", pipeline=1, clients=clients)
+    yield script("fan-out", """for i = 1, ARGV[1] do
+                 redis.call('LPUSH', 'feed:' .. i, ARGV[2]) redis.call('LTRIM', 'feed:' .. i, 0, 4) end""",
+                 lambda s: f"0 {s.size} {VALUE}", 500, "keys", pipeline=1, clients=1)
     yield script("zadd-2", "return redis.call('ZADD', KEYS[1], unpack(ARGV))", lambda s: f"1 board {s.any} {s.any} {s.any} {s.any}",
                  5000, "members", in_chunks("ZADD board", lambda n: f"{n} {n}"))
     yield script("cjson", "return cjson.encode(cjson.decode(redis.call('GET', KEYS[1])))", lambda s: "1 text", 5, "objects",
