@@ -183,7 +183,7 @@ static uint64_t empty_keyspace(struct bzd_store *store, const struct bzd_keyspac
         if (is_slow && partition->table.entry_count > 0 && detach_table(store, shard, partition, tables)) {
             has_detached = true;
             entry_bytes += bzd_partition_total(partition, BZD_TOTAL_ENTRY_BYTES);
-            bzd_shard_notify_flush(shard);
+            bzd_shard_notify(shard, 0, BZD_WATCHED_FLUSH);
         } else {
             remove_each(store, shard, partition);
         }

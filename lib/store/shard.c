@@ -413,6 +413,11 @@ static inline void assert_may_publish(const struct bzd_shard *shard) {
     (void)shard;
 }
 
+__attribute__((noinline)) void bzd_shard_notify(const struct bzd_shard *shard, uint64_t hash,
+                                                enum bzd_watched_change change) {
+    bzd_watches_note(shard->watchers, shard->bulk_watches, hash, change);
+}
+
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
     assert_may_publish(shard);
     bzd_shard_note_put(shard, hash);
@@ -489,7 +494,7 @@ void bzd_shard_change_expiry(struct bzd_shard *shard, uint64_t hash, bzd_ref ref
 void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     assert_may_publish(shard);
     if (bzd_shard_may_be_watched(shard, hash) && !shard->is_muted)
-        bzd_shard_notify_removal(shard, hash);
+        bzd_shard_notify(shard, hash, BZD_WATCHED_REMOVAL);
     before_replace(shard, hash, ref, 0);
     struct bzd_partition *partition = partition_of(shard, ref);
     count_key(partition, bzd_arena_at(shard->arena, ref), NULL);

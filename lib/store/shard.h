@@ -58,7 +58,7 @@ struct bzd_shard {
     struct bzd_keyspaces *keyspaces; /**< the keyspaces of the store */
     uint32_t index;                  /**< its index in the store */
     /**
-     * A filter with bit (hash mod 64) set for each key in `watchers` or `tracked_links`. It is cleared when
+     * A filter with bit (hash mod 64) set for each key in `watchers` or `bulk_watches`. It is cleared when
      * both are empty.
      */
     uint64_t watched;
@@ -75,7 +75,7 @@ struct bzd_shard {
     uint32_t sweep_changed;                /**< how many of these entries it has moved */
     uint32_t sweep_drain; /**< the arena's drain number when the pass began, or 0 if it had no drain */
     bool sweep_repeats;   /**< This pass began at once, because the previous one moved many entries. */
-    bool is_muted; /**< Changes may still be rolled back, so neither watches nor transactions are told. */
+    bool is_muted;        /**< Changes may still be rolled back, so no watch is told. */
     /** Tells which partitions are due. It is an index of deadlines in which keyspaces take the place of
      * buckets. */
     struct bzd_deadlines schedule;
@@ -105,8 +105,7 @@ struct bzd_shard {
     _Alignas(64) struct bzd_rwlock table_lock;
     struct bzd_rwlock_waiters table_waiters;
     /* guarded by `lock` */
-    /** The optimistic transactions that have paused with keys in this shard; see tracked_table.h. */
-    struct bzd_tracked_link *tracked_links;
+    struct bzd_bulk_watch *bulk_watches; /**< one for each transaction that has paused with keys here */
 };
 
 /** Initializes a shard whose `arena`, `keyspaces` and `index` are set and whose other fields are zero. */
@@ -207,19 +206,17 @@ static inline void bzd_shard_mark_watched(struct bzd_shard *shard, uint64_t hash
 }
 
 static inline void bzd_shard_clear_watched_if_unused(struct bzd_shard *shard) {
-    if (shard->watchers == NULL && shard->tracked_links == NULL)
+    if (shard->watchers == NULL && shard->bulk_watches == NULL)
         shard->watched = 0;
 }
 
-/* These functions tell the watches and the paused transactions about a change, even if the shard is muted. */
-void bzd_shard_notify_put(const struct bzd_shard *shard, uint64_t hash);
-void bzd_shard_notify_removal(const struct bzd_shard *shard, uint64_t hash);
-void bzd_shard_notify_flush(const struct bzd_shard *shard);
+/** Reports a change to the watches of a shard, even if the shard is muted. */
+void bzd_shard_notify(const struct bzd_shard *shard, uint64_t hash, enum bzd_watched_change change);
 
 /** Tells the watchers of a key that it was written. */
 static inline void bzd_shard_note_put(struct bzd_shard *shard, uint64_t hash) {
     if (bzd_shard_may_be_watched(shard, hash) && !shard->is_muted)
-        bzd_shard_notify_put(shard, hash);
+        bzd_shard_notify(shard, hash, BZD_WATCHED_PUT);
 }
 
 static inline bool bzd_shard_has_views(const struct bzd_shard *shard) {

@@ -1,6 +1,5 @@
-/** Adds watches to a shard, removes them, and reports changes to them and to paused transactions. */
+/** Adds watches to a shard and removes them. */
 #include "store/shard.h"
-#include "store/tracked_table.h"
 
 /**
  * Returns true if this is the only watch on its key that a user has created. The watches of wait queues do
@@ -31,22 +30,4 @@ void bzd_shard_unwatch(struct bzd_shard *shard, const blitzdb_env *env, struct b
         bzd_counter_add(&shard->watched_keys, (uint64_t)-1);
     bzd_watchers_remove(&shard->watchers, env, watch);
     bzd_shard_clear_watched_if_unused(shard);
-}
-
-void bzd_shard_notify_put(const struct bzd_shard *shard, uint64_t hash) {
-    if (shard->watchers != NULL)
-        bzd_watchers_note_put(shard->watchers, hash);
-    bzd_tracked_links_note_change(shard->tracked_links, hash, false);
-}
-
-void bzd_shard_notify_removal(const struct bzd_shard *shard, uint64_t hash) {
-    if (shard->watchers != NULL)
-        bzd_watchers_note_removal(shard->watchers, hash);
-    bzd_tracked_links_note_change(shard->tracked_links, hash, true);
-}
-
-void bzd_shard_notify_flush(const struct bzd_shard *shard) {
-    if (shard->watchers != NULL)
-        bzd_watchers_note_flush(shard->watchers);
-    bzd_tracked_links_note_flush(shard->tracked_links);
 }

@@ -80,6 +80,30 @@ bool bzd_tracked_table_add(struct bzd_tracked_table *table, const blitzdb_env *e
 
 /* -- Conflicts --------------------------------------------------------------------------------------- */
 
+/** The watch of a table on one shard. */
+struct bzd_tracked_link {
+    struct bzd_bulk_watch watch;
+    struct bzd_tracked_table *table; /**< NULL if the watch has not been added to the shard */
+    bool has_present_key;            /**< A flush of the shard is a conflict. */
+};
+
+static bool is_conflict(const struct bzd_tracked_link *link, uint64_t hash, enum bzd_watched_change change) {
+    const struct bzd_tracked_table *table = link->table;
+    if (change == BZD_WATCHED_FLUSH)
+        return link->has_present_key;
+    for (size_t i = first_slot(table, hash); table->tags[i] != 0; i = next_slot(table, i))
+        if (table->tags[i] == tag_of_hash(hash) && table->slots[i]->spot.hash == hash &&
+            (change == BZD_WATCHED_PUT || table->slots[i]->was_present))
+            return true;
+    return false;
+}
+
+static void note_change(const struct bzd_bulk_watch *watch, uint64_t hash, enum bzd_watched_change change) {
+    const struct bzd_tracked_link *link = (const struct bzd_tracked_link *)watch;
+    if (is_conflict(link, hash, change))
+        atomic_store(&link->table->has_conflict, true);
+}
+
 bool bzd_tracked_table_reserve_links(struct bzd_tracked_table *table, const struct bzd_store *store) {
     if (table->links == NULL)
         table->links = bzd_alloc_zeroed(store->env, store->shard_count * sizeof *table->links);
@@ -91,18 +115,18 @@ void bzd_tracked_table_watch(struct bzd_tracked_table *table, const struct bzd_t
     struct bzd_tracked_link *link = &table->links[shard->index];
     if (link->table == NULL) {
         link->table = table;
-        link->next = shard->tracked_links;
-        shard->tracked_links = link;
+        link->watch = (struct bzd_bulk_watch){shard->bulk_watches, note_change};
+        shard->bulk_watches = &link->watch;
     }
     link->has_present_key |= tracked->was_present;
     bzd_shard_mark_watched(shard, tracked->spot.hash);
 }
 
-static void detach(struct bzd_shard *shard, const struct bzd_tracked_link *link) {
-    struct bzd_tracked_link **at = &shard->tracked_links;
-    while (*at != link)
+static void detach(struct bzd_shard *shard, const struct bzd_bulk_watch *watch) {
+    struct bzd_bulk_watch **at = &shard->bulk_watches;
+    while (*at != watch)
         at = &(*at)->next;
-    *at = link->next;
+    *at = watch->next;
     bzd_shard_clear_watched_if_unused(shard);
 }
 
@@ -112,22 +136,6 @@ void bzd_tracked_table_deinit(struct bzd_tracked_table *table, const struct bzd_
         return;
     for (uint32_t i = 0; i < store->shard_count; i++)
         if (table->links[i].table != NULL)
-            detach(&store->shards[i], &table->links[i]);
+            detach(&store->shards[i], &table->links[i].watch);
     bzd_free(store->env, table->links);
-}
-
-void bzd_tracked_links_note_change(const struct bzd_tracked_link *first, uint64_t hash, bool is_removal) {
-    for (const struct bzd_tracked_link *link = first; link != NULL; link = link->next) {
-        struct bzd_tracked_table *table = link->table;
-        for (size_t i = first_slot(table, hash); table->tags[i] != 0; i = next_slot(table, i))
-            if (table->tags[i] == tag_of_hash(hash) && table->slots[i]->spot.hash == hash &&
-                (!is_removal || table->slots[i]->was_present))
-                atomic_store(&table->has_conflict, true);
-    }
-}
-
-void bzd_tracked_links_note_flush(const struct bzd_tracked_link *first) {
-    for (const struct bzd_tracked_link *link = first; link != NULL; link = link->next)
-        if (link->has_present_key)
-            atomic_store(&link->table->has_conflict, true);
 }

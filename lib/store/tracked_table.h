@@ -2,7 +2,7 @@
  * @file
  * @brief The hash table of the keys that an optimistic transaction tracks (tracked_key.h).
  *
- * The table also detects conflicts. When the transaction pauses, it attaches the table to the shards of its
+ * The table also detects conflicts. When the transaction pauses, it adds a bulk watch to each shard of its
  * keys, and a writer in such a shard looks up the hash of its own key there. The keys therefore do not need
  * individual watches (watch.h), but a write costs one lookup for each transaction that has paused with keys
  * in its shard. A collision of hashes can cause a needless conflict, but no change is ever missed.
@@ -15,12 +15,7 @@
 
 #include "store/tracked_key.h"
 
-/** The node of a table in the list of one shard. */
-struct bzd_tracked_link {
-    struct bzd_tracked_link *next;
-    struct bzd_tracked_table *table; /**< NULL if the table is not attached to this shard */
-    bool has_present_key;            /**< A flush of the shard is a conflict. */
-};
+struct bzd_tracked_link;
 
 /**
  * The table uses linear probing, and is at most half full. A search for an absent key reads only the tags,
@@ -43,7 +38,8 @@ enum {
 
 /** Initializes a zeroed table. Its first slots are in `room`, which has ::BZD_TRACKED_TABLE_ROOM bytes. */
 void bzd_tracked_table_init(struct bzd_tracked_table *table, void *room);
-/** Detaches the table from its shards, which are locked, and frees its slots. The keys stay valid. */
+/** Removes the table's watches from their shards, which are locked, and frees its slots. The keys stay valid.
+ */
 void bzd_tracked_table_deinit(struct bzd_tracked_table *table, const struct bzd_store *store);
 
 /** Returns the tracked key for a key, or NULL. */
@@ -57,10 +53,5 @@ bool bzd_tracked_table_add(struct bzd_tracked_table *table, const blitzdb_env *e
 bool bzd_tracked_table_reserve_links(struct bzd_tracked_table *table, const struct bzd_store *store);
 /** Makes a later write to one of the table's keys a conflict, and also its removal if it `was_present`. */
 void bzd_tracked_table_watch(struct bzd_tracked_table *table, const struct bzd_tracked_key *tracked);
-
-/** Reports a write to a key, or else its removal, to all tables in the list of its shard. */
-void bzd_tracked_links_note_change(const struct bzd_tracked_link *first, uint64_t hash, bool is_removal);
-/** Reports the removal of a shard's keys to all tables in its list. */
-void bzd_tracked_links_note_flush(const struct bzd_tracked_link *first);
 
 #endif

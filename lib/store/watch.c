@@ -102,7 +102,8 @@ void bzd_watchers_note_put(struct bzd_watchers *watchers, uint64_t hash) {
     }
 }
 
-void bzd_watchers_note_removal(struct bzd_watchers *watchers, uint64_t hash) {
+/** Marks the watches of the wait queues on a key that was removed. */
+static void note_removal(struct bzd_watchers *watchers, uint64_t hash) {
     for (struct bzd_watch *watch = *bucket_of(watchers, hash); watch != NULL; watch = watch->next)
         if (watch->hash == hash)
             mark_gone(watch);
@@ -121,4 +122,16 @@ void bzd_watchers_note_exchange(struct bzd_watchers *watchers, unsigned first, u
         for (struct bzd_watch *watch = watchers->buckets[i]; watch != NULL; watch = watch->next)
             if (watch->selected == first || watch->selected == second)
                 mark(watch);
+}
+
+void bzd_watches_note(struct bzd_watchers *watchers, const struct bzd_bulk_watch *bulk_watches, uint64_t hash,
+                      enum bzd_watched_change change) {
+    if (watchers != NULL && change == BZD_WATCHED_PUT)
+        bzd_watchers_note_put(watchers, hash);
+    else if (watchers != NULL && change == BZD_WATCHED_REMOVAL)
+        note_removal(watchers, hash);
+    else if (watchers != NULL)
+        bzd_watchers_note_flush(watchers);
+    for (const struct bzd_bulk_watch *watch = bulk_watches; watch != NULL; watch = watch->next)
+        watch->note(watch, hash, change);
 }

@@ -47,6 +47,17 @@ struct bzd_watchers {
     struct bzd_watch *buckets[];
 };
 
+/** What has happened in a shard. */
+enum bzd_watched_change { BZD_WATCHED_PUT, BZD_WATCHED_REMOVAL, BZD_WATCHED_FLUSH };
+
+/** A watch on many keys of a shard, whose owner looks each change up in a table of its own (tracked_table.h).
+ */
+struct bzd_bulk_watch {
+    struct bzd_bulk_watch *next; /**< the next bulk watch of the shard */
+    /** This is called for each key that passes the shard's filter, and for a flush, which has no hash. */
+    void (*note)(const struct bzd_bulk_watch *watch, uint64_t hash, enum bzd_watched_change change);
+};
+
 /** Returns the head of the chain that has all watches with this hash, except spent ones. `watchers` may be
  * NULL. */
 static inline struct bzd_watch *bzd_watchers_chain(const struct bzd_watchers *watchers, uint64_t hash) {
@@ -60,11 +71,12 @@ blitzdb_status bzd_watchers_add(struct bzd_watchers **watchers, const blitzdb_en
 void bzd_watchers_remove(struct bzd_watchers **watchers, const blitzdb_env *env, struct bzd_watch *watch);
 /** Marks the watches of a key to which an entry was put. */
 void bzd_watchers_note_put(struct bzd_watchers *watchers, uint64_t hash);
-/** Marks the watches of the wait queues on a key that was removed. */
-void bzd_watchers_note_removal(struct bzd_watchers *watchers, uint64_t hash);
 /** Marks the watches of all wait queues. */
 void bzd_watchers_note_flush(struct bzd_watchers *watchers);
 /** Marks all watches of keys in two keyspaces, whose contents are exchanged. */
 void bzd_watchers_note_exchange(struct bzd_watchers *watchers, unsigned first, unsigned second);
+/** Reports a change to both kinds of watches of a shard. Either pointer may be NULL. */
+void bzd_watches_note(struct bzd_watchers *watchers, const struct bzd_bulk_watch *bulk_watches, uint64_t hash,
+                      enum bzd_watched_change change);
 
 #endif

@@ -43,7 +43,7 @@ static void note_expired_elements(struct piece *piece, bzd_ref ref, bool is_empt
     struct bzd_entry entry;
     bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
     uint64_t hash = bzd_store_hash(store, entry.keyspace, entry.key);
-    bzd_shard_notify_put(shard, hash);
+    bzd_shard_notify(shard, hash, BZD_WATCHED_PUT);
     if (bzd_key_events_wanted(shard))
         bzd_key_events_tell(store, shard, entry.keyspace, entry.key, BLITZDB_KEY_FIELDS_EXPIRED);
     if (bzd_key_events_wanted(shard) && is_empty)

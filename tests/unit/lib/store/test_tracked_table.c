@@ -49,7 +49,7 @@ static unsigned count_new(void) {
 
 static void assert_nothing_is_watched(void) {
     for (uint32_t i = 0; i < db->core->store.shard_count; i++)
-        cr_assert(db->core->store.shards[i].tracked_links == NULL && db->core->store.shards[i].watched == 0);
+        cr_assert(db->core->store.shards[i].bulk_watches == NULL && db->core->store.shards[i].watched == 0);
 }
 
 Test(tracked_table, a_write_to_any_of_its_keys_and_to_no_other_is_a_conflict) {
