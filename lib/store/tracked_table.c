@@ -2,9 +2,6 @@
 
 #include "base/alloc.h"
 
-/* Growing visits every key, so the table grows in large steps. */
-enum { GROWTH_FACTOR = 4 };
-
 static uint8_t tag_of_hash(uint64_t hash) {
     return (uint8_t)(hash >> 32 | 0x80);
 }
@@ -55,7 +52,7 @@ static void fill_slot(struct bzd_tracked_table *table, struct bzd_tracked_key *t
 }
 
 static bool grow_slots(struct bzd_tracked_table *table, const blitzdb_env *env) {
-    const size_t slot_count = GROWTH_FACTOR * table->slot_count;
+    const size_t slot_count = BZD_TRACKED_GROWTH_FACTOR * table->slot_count;
     void *memory = bzd_alloc(env, slot_count * BZD_TRACKED_SLOT_BYTES);
     if (memory == NULL)
         return false;

@@ -33,6 +33,9 @@ struct bzd_tracked_table {
 enum {
     BZD_TRACKED_SLOTS_MIN = 64,
     BZD_TRACKED_SLOT_BYTES = sizeof(struct bzd_tracked_key *) + 1,
+    BZD_TRACKED_GROWTH_FACTOR = 4, /**< Growing visits every key, so the table grows in large steps. */
+    /** The memory of the table for each key, just after it has grown. */
+    BZD_TRACKED_TABLE_BYTES_PER_KEY = 2 * BZD_TRACKED_GROWTH_FACTOR * BZD_TRACKED_SLOT_BYTES,
     BZD_TRACKED_TABLE_ROOM = BZD_TRACKED_SLOTS_MIN * BZD_TRACKED_SLOT_BYTES,
 };
 

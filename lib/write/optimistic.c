@@ -107,7 +107,8 @@ static struct bzd_tracked_key *find_or_add(struct bzd_section *section, const st
     list_in_use(optimistic, tracked);
     if (optimistic->resumed_ms != 0) {
         note_presence(section, tracked);
-        optimistic->absent_bytes += tracked->was_present ? 0 : sizeof *tracked + key.size;
+        if (!tracked->was_present)
+            optimistic->absent_bytes += sizeof *tracked + key.size + BZD_TRACKED_TABLE_BYTES_PER_KEY;
     }
     return tracked;
 }
