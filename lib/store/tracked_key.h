@@ -26,8 +26,8 @@ struct bzd_tracked_key {
     struct bzd_spot spot;
     struct bzd_slice key;
     bool is_in_use;   /**< The table holds the transaction's state. */
-    bool was_present; /**< The key existed without the transaction's changes. This is valid only after its
-                         first pause. */
+    bool was_present; /**< The key existed without the transaction's changes. This is valid only after the
+                         transaction's first pause. */
     bool has_other;
     uint8_t *other; /**< an entry that owns its collection, or NULL if the key is absent in that state */
     struct bzd_buffer edits; /**< Reverse edits, each followed by its offset. They apply to `other` if it

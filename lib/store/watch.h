@@ -50,8 +50,7 @@ struct bzd_watchers {
 /** What has happened in a shard. */
 enum bzd_watched_change { BZD_WATCHED_PUT, BZD_WATCHED_REMOVAL, BZD_WATCHED_FLUSH };
 
-/** A watch on many keys of a shard, whose owner looks each change up in a table of its own (tracked_table.h).
- */
+/** A watch on many keys of a shard. Its owner looks up each changed key itself (tracked_table.h). */
 struct bzd_bulk_watch {
     struct bzd_bulk_watch *next; /**< the next bulk watch of the shard */
     /** This is called for each key that passes the shard's filter, and for a flush, which has no hash. */

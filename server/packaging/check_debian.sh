@@ -56,7 +56,7 @@ enter() {
 inside() {
     cd /tmp
     names=$(for package in *.deb; do dpkg-deb --field "$package" Package; done)
-    rm -f /var/lib/man-db/auto-update # Indexing the manual pages would take longer than all the checks.
+    rm -f /var/lib/man-db/auto-update # Indexing the manual pages is slow, and no check uses the index.
     install_all
     check_installed
     check_unit

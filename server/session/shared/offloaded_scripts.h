@@ -34,8 +34,7 @@ struct bzs_offloaded_script {
     /* As an exception, the next two fields need no mutex until a claim lets other threads read them. */
     struct bzs_hash_set used_keys;
     bool uses_all_keys;
-    bool has_pending_hash; /**< `pending_hash` has yet to be added to `used_keys`. Other threads read neither.
-                            */
+    bool has_pending_hash; /**< `pending_hash` has yet to be added to `used_keys`. */
     uint64_t pending_hash;
     bool is_function;
     /**
