@@ -88,7 +88,7 @@ static blitzdb_datum compare(enum bzd_opcode operation, blitzdb_datum *pair, str
  * arguments are not two valid points.
  */
 static blitzdb_datum geodistance(blitzdb_datum *arguments, size_t count, struct bzd_scratch *scratch) {
-    static const blitzdb_geo_math math = BZD_OWN_MATH;
+    const blitzdb_geo_math math = BZD_OWN_MATH;
     double angles[4];
     size_t found = 0;
     for (size_t i = 0; i < count; i++) {

@@ -335,8 +335,6 @@ static const blitzdb_filter *merge_negations(struct bzd_execution *execution, co
     return merged;
 }
 
-static const blitzdb_filter everything = {.test = BLITZDB_TEST_AND};
-
 static bool plan_filter(struct bzd_execution *execution, struct bzd_plan *whole, const blitzdb_filter *filter,
                         unsigned depth);
 
@@ -347,7 +345,7 @@ static bool plan_parts(struct bzd_execution *execution, struct bzd_plan *whole, 
     whole->parts = bzd_execution_alloc(
         execution, filter->part_count + (is_optional && filter->part_count < SIZE_MAX), sizeof *whole);
     if (whole->parts == NULL ||
-        (is_optional && !plan_filter(execution, &whole->parts[whole->part_count++], &everything, depth)))
+        (is_optional && !plan_filter(execution, &whole->parts[whole->part_count++], NULL, depth)))
         return false;
     for (size_t i = 0; i < filter->part_count;) {
         struct bzd_plan *part = &whole->parts[whole->part_count];
@@ -384,11 +382,18 @@ bool bzd_plan_check_depth(struct bzd_execution *execution, unsigned depth) {
                               "the filter is deeper than 64 levels; give AND and OR more parts each");
 }
 
-/** Validates a filter, and builds its plan in the zeroed node `whole`. */
+/** Validates a filter, and builds its plan in the zeroed node `whole`. Every key matches the filter NULL. */
 static bool plan_filter(struct bzd_execution *execution, struct bzd_plan *whole, const blitzdb_filter *filter,
                         unsigned depth) {
     if (!bzd_plan_check_depth(execution, depth))
         return false;
+    if (filter == NULL) {
+        blitzdb_filter *everything = bzd_execution_alloc(execution, 1, sizeof *everything);
+        if (everything == NULL)
+            return false;
+        everything->test = BLITZDB_TEST_AND;
+        filter = everything;
+    }
     if (!is_complete(filter))
         return bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
                                   "a filter needs a known test and flags, and its field or its parts");
@@ -403,9 +408,8 @@ static bool plan_filter(struct bzd_execution *execution, struct bzd_plan *whole,
 }
 
 const struct bzd_plan *bzd_plan_create(struct bzd_execution *execution) {
-    const blitzdb_filter *filter = execution->query.filter;
     struct bzd_plan *root = bzd_execution_alloc(execution, 1, sizeof *root);
-    if (root == NULL || !plan_filter(execution, root, filter != NULL ? filter : &everything, 1))
+    if (root == NULL || !plan_filter(execution, root, execution->query.filter, 1))
         return NULL;
     root->is_listed = execution->query.keys != NULL;
     root->count = root->is_listed ? BZD_UNKNOWN : root->count;

@@ -65,7 +65,7 @@ static blitzdb_status run_remove_group(struct bzd_stream_update *update) {
 
 blitzdb_status blitzdb_stream_remove_group(blitzdb *db, const void *key, size_t key_size, const void *group,
                                            size_t group_size) {
-    static const struct bzd_stream_operation operation = {.run = run_remove_group, .needs_group = true};
+    const struct bzd_stream_operation operation = {.run = run_remove_group, .needs_group = true};
     const struct bzd_stream_call call = {.operation = &operation, .group = {group, group_size}};
     return bzd_stream_update_submit(&call, db, key, key_size, NULL);
 }
@@ -117,7 +117,7 @@ static blitzdb_status run_remove_consumer(struct bzd_stream_update *update) {
 blitzdb_status blitzdb_stream_remove_consumer(blitzdb *db, const void *key, size_t key_size,
                                               const blitzdb_stream_reader *reader,
                                               blitzdb_stream_outcome *outcome_out) {
-    static const struct bzd_stream_operation operation = {.run = run_remove_consumer, .needs_group = true};
+    const struct bzd_stream_operation operation = {.run = run_remove_consumer, .needs_group = true};
     if (reader == NULL)
         return BLITZDB_INVALID;
     const struct bzd_stream_call call = {.operation = &operation,
