@@ -92,9 +92,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_add_keys(blitzdb_se
  * @par Threads
  * the thread of the transaction.
  * @par Complexity
- * linear in the keys and edits since the last pause. Changed strings are copied, collections are not. Until
- * the transaction ends, a write by another thread may need one more lookup for each transaction that has
- * paused.
+ * linear in the keys and edits since the last pause. Changed strings are copied, collections are not.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_pause(blitzdb_section *section);

@@ -344,7 +344,7 @@ static void log_ahead(struct bzd_section *section, struct bzd_parts_log *parts) 
 blitzdb_status blitzdb_section_log_ahead(blitzdb_section *section) {
     blitzdb_status status = blitzdb_section_pause(section);
     if (status == BLITZDB_OK && section->section.records.size >= BLITZDB_LARGE_CHANGE_BYTES &&
-        section->optimistic.joined == NULL && !section->optimistic.tracked.has_conflict &&
+        section->optimistic.joined == NULL && !section->optimistic.read_set.has_conflict &&
         bzd_parts_log_may_join(section->section.core))
         log_ahead(&section->section, &section->parts);
     return status;

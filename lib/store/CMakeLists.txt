@@ -24,7 +24,7 @@ target_sources(
             dictionary_training.c
             compression.c
             tracked_key.c
-            tracked_table.c
+            read_set.c
             patched.c
             apply.c apply_large.c
             run_entries.c

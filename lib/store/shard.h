@@ -105,7 +105,7 @@ struct bzd_shard {
     _Alignas(64) struct bzd_rwlock table_lock;
     struct bzd_rwlock_waiters table_waiters;
     /* guarded by `lock` */
-    struct bzd_bulk_watch *bulk_watches; /**< one for each transaction that has paused with keys here */
+    struct bzd_bulk_watch *bulk_watches; /**< of paused transactions; see read_set.h */
 };
 
 /** Initializes a shard whose `arena`, `keyspaces` and `index` are set and whose other fields are zero. */

@@ -1,17 +1,14 @@
 /** Adds watches to a shard and removes them. */
 #include "store/shard.h"
 
-/**
- * Returns true if this is the only watch on its key that a user has created. The watches of wait queues do
- * not count.
- */
+/** Returns true if this is the only watch on its key that a user has created. */
 static bool is_only_watch(const struct bzd_shard *shard, const struct bzd_watch *watch) {
-    if (watch->is_for_queue)
+    if (watch->owner != BZD_WATCH_OF_USER)
         return false;
     for (unsigned is_spent = 0; is_spent < 2; is_spent++)
         for (const struct bzd_watch *other = bzd_watchers_chain(shard->watchers, watch->hash ^ is_spent);
              other != NULL; other = other->next)
-            if (other != watch && other->hash == watch->hash && !other->is_for_queue)
+            if (other != watch && other->hash == watch->hash && other->owner == BZD_WATCH_OF_USER)
                 return false;
     return true;
 }

@@ -28,6 +28,7 @@ struct bzd_tracked_key {
     bool is_in_use;   /**< The table holds the transaction's state. */
     bool was_present; /**< The key existed without the transaction's changes. This is valid only after the
                          transaction's first pause. */
+    bool has_watch;   /**< The key has a watch of its own; see read_set.h. */
     bool has_other;
     uint8_t *other; /**< an entry that owns its collection, or NULL if the key is absent in that state */
     struct bzd_buffer edits; /**< Reverse edits, each followed by its offset. They apply to `other` if it

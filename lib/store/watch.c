@@ -14,7 +14,7 @@ static void mark(struct bzd_watch *watch) {
 }
 
 static void mark_gone(struct bzd_watch *watch) {
-    if (watch->is_for_queue)
+    if (watch->owner != BZD_WATCH_OF_USER && watch->was_present)
         mark(watch);
 }
 
@@ -24,7 +24,7 @@ static struct bzd_watch **bucket_of(struct bzd_watchers *watchers, uint64_t hash
 
 /** Returns true if no later write concerns a watch. A wait queue resets its watch, so that is never spent. */
 static bool is_spent(const struct bzd_watch *watch) {
-    return !watch->is_for_queue && atomic_load_explicit(&watch->changed, memory_order_relaxed);
+    return watch->owner != BZD_WATCH_OF_QUEUE && atomic_load_explicit(&watch->changed, memory_order_relaxed);
 }
 
 static void unlink_watch(struct bzd_watchers *watchers, struct bzd_watch *watch) {
@@ -102,7 +102,7 @@ void bzd_watchers_note_put(struct bzd_watchers *watchers, uint64_t hash) {
     }
 }
 
-/** Marks the watches of the wait queues on a key that was removed. */
+/** Marks the watches of wait queues and transactions on a key that was removed. */
 static void note_removal(struct bzd_watchers *watchers, uint64_t hash) {
     for (struct bzd_watch *watch = *bucket_of(watchers, hash); watch != NULL; watch = watch->next)
         if (watch->hash == hash)

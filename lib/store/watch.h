@@ -9,10 +9,10 @@
  *
  * A key counts as changed if an entry was put for it, or if the entry that was there is gone. Only a put
  * marks the watch. A removal is noticed when the owner checks the watch, and a key that has come back was
- * put. The watch of a wait queue is also marked by a removal.
+ * put. The watches of wait queues and transactions are also marked by a removal.
  *
- * Any other watch that is marked is *spent*. It moves to the chain of `hash ^ 1`, so that further writes to
- * its key do not visit it.
+ * A marked watch is *spent*, unless it belongs to a wait queue. It moves to the chain of `hash ^ 1`, so that
+ * further writes to its key do not visit it.
  *
  * Watches are written under the shard's write lock. `changed` may be read without the lock.
  */
@@ -26,6 +26,12 @@
 #include <blitzdb/env.h>
 #include <blitzdb/status.h>
 
+enum bzd_watch_owner {
+    BZD_WATCH_OF_USER,       /**< see blitzdb_watch_create() */
+    BZD_WATCH_OF_QUEUE,      /**< see waiting/wait_queue.h */
+    BZD_WATCH_OF_TRANSACTION /**< see read_set.h */
+};
+
 /** One watched key; belongs to who watches. */
 struct bzd_watch {
     struct bzd_watch *next;  /**< in its bucket */
@@ -34,7 +40,7 @@ struct bzd_watch {
     unsigned selected;          /**< its keyspace, as selected */
     bool was_present;           /**< when the watch began */
     _Atomic bool changed;       /**< for good */
-    bool is_for_queue;          /**< The watch belongs to a wait queue (waiting/wait_queue.h). */
+    uint8_t owner;              /**< a ::bzd_watch_owner */
     void (*notify)(void *user); /**< NULL, or a function that is called when `changed` is set */
     void *user;
 };
@@ -50,7 +56,7 @@ struct bzd_watchers {
 /** What has happened in a shard. */
 enum bzd_watched_change { BZD_WATCHED_PUT, BZD_WATCHED_REMOVAL, BZD_WATCHED_FLUSH };
 
-/** A watch on many keys of a shard. Its owner looks up each changed key itself (tracked_table.h). */
+/** A watch on many keys of a shard. Its owner looks up each changed key itself (read_set.h). */
 struct bzd_bulk_watch {
     struct bzd_bulk_watch *next; /**< the next bulk watch of the shard */
     /** This is called for each key that passes the shard's filter, and for a flush, which has no hash. */
@@ -70,7 +76,7 @@ blitzdb_status bzd_watchers_add(struct bzd_watchers **watchers, const blitzdb_en
 void bzd_watchers_remove(struct bzd_watchers **watchers, const blitzdb_env *env, struct bzd_watch *watch);
 /** Marks the watches of a key to which an entry was put. */
 void bzd_watchers_note_put(struct bzd_watchers *watchers, uint64_t hash);
-/** Marks the watches of all wait queues. */
+/** Marks all watches that a removal marks. */
 void bzd_watchers_note_flush(struct bzd_watchers *watchers);
 /** Marks all watches of keys in two keyspaces, whose contents are exchanged. */
 void bzd_watchers_note_exchange(struct bzd_watchers *watchers, unsigned first, unsigned second);

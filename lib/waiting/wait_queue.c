@@ -43,7 +43,8 @@ static struct bzd_wait_queue *create(const blitzdb *db, const struct bzd_spot *s
     queue->watch.selected = db->keyspace;
     queue->watch.notify = wake_first;
     queue->watch.user = queue;
-    queue->watch.is_for_queue = true;
+    queue->watch.owner = BZD_WATCH_OF_QUEUE;
+    queue->watch.was_present = true; /* The key may be created later, and its removal must wake the queue. */
     if (bzd_shard_watch(spot->shard, env, &queue->watch) == BLITZDB_OK)
         return queue;
     bzd_free(env, queue);

@@ -5,9 +5,9 @@
 #include "write/parts_log.h"
 
 void bzd_optimistic_init(struct bzd_optimistic *optimistic, uint8_t *room) {
-    bzd_tracked_table_init(&optimistic->tracked, room);
+    bzd_read_set_init(&optimistic->read_set, room);
     optimistic->room = room;
-    optimistic->room_used = BZD_TRACKED_TABLE_ROOM;
+    optimistic->room_used = BZD_READ_SET_ROOM;
     optimistic->due_ms = BZD_NEVER;
 }
 
@@ -89,14 +89,14 @@ static struct bzd_tracked_key *create(struct bzd_optimistic *optimistic, const b
         optimistic->room_used += BZD_TRACKED_EDITS_ROOM;
     }
     bzd_tracked_key_init(tracked, env, spot, key, edits_room);
-    return bzd_tracked_table_add(&optimistic->tracked, env, tracked) ? tracked : NULL;
+    return bzd_read_set_add(&optimistic->read_set, env, tracked) ? tracked : NULL;
 }
 
 /** Returns the tracked key for a key, or NULL if there is no memory. A key that is new starts out in use. */
 static struct bzd_tracked_key *find_or_add(struct bzd_section *section, const struct bzd_spot *spot,
                                            struct bzd_slice key) {
     struct bzd_optimistic *optimistic = section->optimistic;
-    struct bzd_tracked_key *tracked = bzd_tracked_table_find(&optimistic->tracked, spot, key);
+    struct bzd_tracked_key *tracked = bzd_read_set_find(&optimistic->read_set, spot, key);
     if (tracked != NULL)
         return tracked;
     tracked = create(optimistic, &section->core->env, spot, key);
@@ -108,7 +108,7 @@ static struct bzd_tracked_key *find_or_add(struct bzd_section *section, const st
     if (optimistic->resumed_ms != 0) {
         note_presence(section, tracked);
         if (!tracked->was_present)
-            optimistic->absent_bytes += sizeof *tracked + key.size + BZD_TRACKED_TABLE_BYTES_PER_KEY;
+            optimistic->absent_bytes += sizeof *tracked + key.size + BZD_READ_SET_BYTES_PER_KEY;
     }
     return tracked;
 }
@@ -148,7 +148,7 @@ static blitzdb_status use(struct bzd_optimistic *optimistic, struct bzd_tracked_
 /** Works like use() for all keys. It takes them in batches that stay in the cache during an exchange. */
 static blitzdb_status use_all(struct bzd_optimistic *optimistic) {
     blitzdb_status status = BLITZDB_OK;
-    for (struct bzd_tracked_key *tracked = optimistic->tracked.keys;
+    for (struct bzd_tracked_key *tracked = optimistic->read_set.keys;
          tracked != NULL && status == BLITZDB_OK;) {
         const struct bzd_tracked_key *end = optimistic->in_use;
         for (size_t i = 0; i < BZD_TRACKED_BATCH_KEYS && tracked != NULL; i++, tracked = tracked->next)
@@ -212,7 +212,7 @@ blitzdb_status bzd_optimistic_pause(struct bzd_section *section) {
     struct bzd_core *core = section->core;
     if (!optimistic->is_working)
         return BLITZDB_OK;
-    if (!bzd_tracked_table_reserve_links(&optimistic->tracked, &core->store) ||
+    if (!bzd_read_set_reserve_links(&optimistic->read_set, &core->store) ||
         bzd_tracked_key_exchange(optimistic->in_use, NULL) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     for (struct bzd_tracked_key *tracked = optimistic->in_use, *batch_end = tracked; tracked != NULL;
@@ -220,7 +220,7 @@ blitzdb_status bzd_optimistic_pause(struct bzd_section *section) {
         if (tracked == batch_end)
             batch_end = bzd_tracked_key_prefetch(tracked, NULL, false);
         note_presence(section, tracked);
-        bzd_tracked_table_watch(&optimistic->tracked, tracked);
+        bzd_read_set_watch(&optimistic->read_set, tracked);
     }
     unlist_up_to(optimistic, NULL);
     if (section->promised > 0)
@@ -235,7 +235,7 @@ blitzdb_status bzd_optimistic_pause(struct bzd_section *section) {
 }
 
 static bool has_seen_something(const struct bzd_optimistic *optimistic) {
-    return optimistic->tracked.keys != NULL || optimistic->has_seen_all;
+    return optimistic->read_set.keys != NULL || optimistic->has_seen_all;
 }
 
 /**
@@ -247,7 +247,7 @@ static bool can_resume(struct bzd_section *section) {
     struct bzd_core *core = section->core;
     uint8_t *to;
     optimistic->resumed_ms = bzd_now_ms(core);
-    if (atomic_load(&optimistic->tracked.has_conflict) || optimistic->due_ms <= optimistic->resumed_ms)
+    if (atomic_load(&optimistic->read_set.has_conflict) || optimistic->due_ms <= optimistic->resumed_ms)
         return false;
     if (optimistic->has_seen_all && optimistic->writes != bzd_store_count_writes(&core->store))
         return false;
@@ -272,7 +272,7 @@ static blitzdb_status work(struct bzd_section *section) {
         return BLITZDB_OK;
     if (optimistic->map_version != bzd_store_map_version(&section->core->store) ||
         (has_seen_something(optimistic) && !can_resume(section))) {
-        atomic_store(&optimistic->tracked.has_conflict, has_seen_something(optimistic));
+        atomic_store(&optimistic->read_set.has_conflict, has_seen_something(optimistic));
         unlock(section);
         return BLITZDB_CONDITION_FAILED;
     }
@@ -324,7 +324,7 @@ static bool is_in_use(const struct bzd_section *section, const blitzdb_key *key)
     const struct bzd_slice bytes = bzd_slice_of(key->data, key->size);
     struct bzd_spot spot;
     find_spot(section, key, &spot);
-    const struct bzd_tracked_key *tracked = bzd_tracked_table_find(&optimistic->tracked, &spot, bytes);
+    const struct bzd_tracked_key *tracked = bzd_read_set_find(&optimistic->read_set, &spot, bytes);
     return tracked != NULL && tracked->is_in_use;
 }
 
@@ -377,8 +377,8 @@ static void become_ordinary(struct bzd_section *section) {
     struct bzd_optimistic *optimistic = section->optimistic;
     const blitzdb_env *env = &section->core->env;
     unmute(section);
-    bzd_tracked_table_deinit(&optimistic->tracked, &section->core->store);
-    for (struct bzd_tracked_key *tracked = optimistic->tracked.keys; tracked != NULL;
+    bzd_read_set_deinit(&optimistic->read_set, &section->core->store);
+    for (struct bzd_tracked_key *tracked = optimistic->read_set.keys; tracked != NULL;
          tracked = tracked->next) {
         struct bzd_shard *shard = tracked->spot.shard;
         bool is_final = tracked->is_in_use && bzd_tracked_key_is_changed(tracked);

@@ -16,7 +16,7 @@
 #ifndef BZD_OPTIMISTIC_H
 #define BZD_OPTIMISTIC_H
 
-#include "store/tracked_table.h"
+#include "store/read_set.h"
 #include "write/section.h"
 
 struct bzd_key_block;
@@ -26,8 +26,8 @@ struct bzd_parts_log;
 enum { BZD_OPTIMISTIC_ROOM_BYTES = 10240 };
 
 struct bzd_optimistic {
-    struct bzd_tracked_table tracked; /**< all keys that the transaction has added */
-    struct bzd_tracked_key *in_use;   /**< the keys that the transaction has used since the last pause */
+    struct bzd_read_set read_set;   /**< all keys that the transaction has added */
+    struct bzd_tracked_key *in_use; /**< the keys that the transaction has used since the last pause */
     /** The blocks for the keys that do not fit into the first ::BZD_OPTIMISTIC_ROOM_BYTES. */
     struct bzd_key_block *blocks;
     uint8_t *room; /**< the current block of ::BZD_OPTIMISTIC_ROOM_BYTES, for the next keys */

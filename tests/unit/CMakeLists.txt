@@ -183,7 +183,7 @@ blitzdb_add_unit_test(lib/store/defrag_schedule
                       -Wl,--wrap=bzd_arena_should_move,--wrap=bzd_sweep_round,--wrap=bzd_evict_round)
 blitzdb_add_unit_test(lib/store/watch_table)
 blitzdb_add_unit_test(lib/store/tracked_key)
-blitzdb_add_unit_test(lib/store/tracked_table)
+blitzdb_add_unit_test(lib/store/read_set)
 blitzdb_add_unit_test(lib/write/evict)
 blitzdb_add_unit_test(lib/write/reclaim)
 blitzdb_add_unit_test(lib/write/txn_events)

@@ -7,9 +7,9 @@
 
 #include "../collections/collection_fixture.h"
 
-TestSuite(tracked_table, .init = fixture_open, .fini = fixture_close, .timeout = 120);
+TestSuite(read_set, .init = fixture_open, .fini = fixture_close, .timeout = 120);
 
-/* With this many keys, the table grows twice. */
+/* With this many keys, the read set grows twice. */
 enum { KEYS = 150 };
 
 /** Begins a transaction that sets the keys from `first` up to `end` to "new", and pauses after every 40. */
@@ -52,7 +52,21 @@ static void assert_nothing_is_watched(void) {
         cr_assert(db->core->store.shards[i].bulk_watches == NULL && db->core->store.shards[i].watched == 0);
 }
 
-Test(tracked_table, a_write_to_any_of_its_keys_and_to_no_other_is_a_conflict) {
+/** Runs a check with bulk watches, and again while other transactions have taken all of them. */
+static void check_both_kinds_of_watches(void (*check)(void)) {
+    enum { OTHERS_FIRST = 1000000, OTHERS_END = OTHERS_FIRST + 3000 };
+    check();
+    OK(blitzdb_flush_all(db));
+    blitzdb_section *others[BZD_BULK_WATCHES_MAX];
+    for (size_t i = 0; i < BZD_BULK_WATCHES_MAX; i++)
+        others[i] = write_and_pause(OTHERS_FIRST, OTHERS_END);
+    check();
+    for (size_t i = 0; i < BZD_BULK_WATCHES_MAX; i++)
+        OK(blitzdb_section_rollback(others[i]));
+    assert_nothing_is_watched();
+}
+
+static void check_writes(void) {
     for (unsigned key = 0; key < KEYS; key++) {
         blitzdb_section *section = write_and_pause(0, KEYS);
         set_old(key, key + 1);
@@ -65,11 +79,79 @@ Test(tracked_table, a_write_to_any_of_its_keys_and_to_no_other_is_a_conflict) {
     OK(commit(section));
 
     cr_assert_eq(count_new(), KEYS);
+}
+
+Test(read_set, a_write_to_any_of_its_keys_and_to_no_other_is_a_conflict) {
+    check_both_kinds_of_watches(check_writes);
+}
+
+static void check_removals(void) {
+    for (unsigned key = 0; key < KEYS; key += 7) {
+        set_old(0, 2 * KEYS);
+        blitzdb_section *section = write_and_pause(0, KEYS);
+        OK(blitzdb_del(db, &key, sizeof key));
+        cr_assert_eq(commit(section), BLITZDB_CONDITION_FAILED, "key %u", key);
+    }
+    blitzdb_section *section = write_and_pause(0, KEYS);
+    for (unsigned key = KEYS; key < 2 * KEYS; key++)
+        OK(blitzdb_del(db, &key, sizeof key));
+    OK(commit(section));
+}
+
+Test(read_set, the_removal_of_any_of_its_keys_and_of_no_other_is_a_conflict) {
+    check_both_kinds_of_watches(check_removals);
+}
+
+/* Each bulk watch costs every writer in its shard a lookup. */
+Test(read_set, many_transactions_add_few_bulk_watches_and_one_watch_for_each_key) {
+    enum { TRANSACTIONS = 20 };
+    blitzdb_section *sections[TRANSACTIONS];
+    for (unsigned i = 0; i < TRANSACTIONS; i++)
+        sections[i] = write_and_pause(1, 2);
+    const unsigned key = 1;
+    OK(blitzdb_section_add_keys(sections[TRANSACTIONS - 1], &(blitzdb_key){&key, sizeof key, 0}, 1));
+    OK(blitzdb_section_pause(sections[TRANSACTIONS - 1]));
+
+    size_t bulk_watches = 0, key_watches = 0;
+    for (uint32_t i = 0; i < db->core->store.shard_count; i++) {
+        const struct bzd_shard *shard = &db->core->store.shards[i];
+        for (const struct bzd_bulk_watch *watch = shard->bulk_watches; watch != NULL; watch = watch->next)
+            bulk_watches++;
+        key_watches += shard->watchers != NULL ? shard->watchers->count : 0;
+        cr_assert_eq(shard->watched_keys, 0, "only the watches of users are counted");
+    }
+    cr_assert_eq(bulk_watches, BZD_BULK_WATCHES_MAX);
+    cr_assert_eq(key_watches, TRANSACTIONS - BZD_BULK_WATCHES_MAX);
+
+    OK(commit(sections[TRANSACTIONS - 1]));
+    for (unsigned i = 0; i < TRANSACTIONS - 1; i++)
+        cr_assert_eq(commit(sections[i]), BLITZDB_CONDITION_FAILED);
     assert_nothing_is_watched();
 }
 
+/* An allocation fails while the transaction adds the watches of its keys. */
+static void check_pauses_without_memory(void) {
+    enum { FEW_KEYS = 12 };
+    for (unsigned nth = 1; nth <= 3 * FEW_KEYS; nth++)
+        for (unsigned written = 0; written < FEW_KEYS; written++) {
+            blitzdb_section *section = write_and_pause(KEYS, KEYS + 1);
+            for (unsigned key = 0; key < FEW_KEYS; key++)
+                OK(blitzdb_section_add_keys(section, &(blitzdb_key){&key, sizeof key, 0}, 1));
+            mem_env_fail(disk,
+                         &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth, .error = ENOMEM});
+            OK(blitzdb_section_pause(section));
+            mem_env_disarm(disk);
+            set_old(written, written + 1);
+            cr_assert_eq(commit(section), BLITZDB_CONDITION_FAILED, "allocation %u, key %u", nth, written);
+        }
+}
+
+Test(read_set, a_pause_without_memory_for_watches_misses_no_write) {
+    check_both_kinds_of_watches(check_pauses_without_memory);
+}
+
 /* For some sizes of the name, two of the keys have the same tag and neighboring slots. */
-Test(tracked_table, equal_names_in_different_keyspaces_are_different_keys) {
+Test(read_set, equal_names_in_different_keyspaces_are_different_keys) {
     enum { KEYSPACES = 16 };
     static const char name[1000];
     for (size_t size = 0; size < sizeof name; size++) {
@@ -78,13 +160,13 @@ Test(tracked_table, equal_names_in_different_keyspaces_are_different_keys) {
             OK(blitzdb_section_add_keys(section, &(blitzdb_key){name, size, keyspace}, 1));
         blitzdb *inside;
         OK(blitzdb_section_handle(section, 0, &inside));
-        cr_assert_eq(inside->section->optimistic->tracked.count, KEYSPACES);
+        cr_assert_eq(inside->section->optimistic->read_set.count, KEYSPACES);
         OK(blitzdb_section_rollback(section));
     }
 }
 
-/* The transaction that ends first is at the beginning, in the middle or at the end of each shard's list. */
-Test(tracked_table, the_end_of_one_transaction_leaves_the_others_watching) {
+/* The transaction that ends first has the first or the last bulk watch of each shard, or has none. */
+Test(read_set, the_end_of_one_transaction_leaves_the_others_watching) {
     for (unsigned first = 0; first < 3; first++) {
         const unsigned loser = (first + 1) % 3, winner = (first + 2) % 3;
         blitzdb_section *sections[3];
@@ -101,7 +183,7 @@ Test(tracked_table, the_end_of_one_transaction_leaves_the_others_watching) {
 }
 
 /* Transactions and watches share the filter of a shard, which neither may clear while the other needs it. */
-Test(tracked_table, a_transaction_and_a_watch_outlive_each_other) {
+Test(read_set, a_transaction_and_a_watch_outlive_each_other) {
     const unsigned key = 1;
     blitzdb_watch *watch;
     OK(blitzdb_watch_create(db, &key, sizeof key, &watch));
@@ -120,7 +202,7 @@ Test(tracked_table, a_transaction_and_a_watch_outlive_each_other) {
 }
 
 /* A flush removes a few keys one by one, and many keys at once. */
-Test(tracked_table, a_flush_is_a_conflict_only_if_a_key_existed) {
+static void check_flushes(void) {
     for (unsigned way = 0; way < 4; way++) {
         const bool existed = way % 2 != 0;
         OK(blitzdb_flush_all(db));
@@ -134,7 +216,11 @@ Test(tracked_table, a_flush_is_a_conflict_only_if_a_key_existed) {
     }
 }
 
-Test(tracked_table, the_removal_of_a_key_that_had_expired_is_no_conflict) {
+Test(read_set, a_flush_is_a_conflict_only_if_a_key_existed) {
+    check_both_kinds_of_watches(check_flushes);
+}
+
+static void check_expired_key(void) {
     const unsigned key = 1;
     set_old(key, key + 1);
     OK(blitzdb_expire_at(db, &key, sizeof key, mem_env_now_ms(disk) + 10, 0));
@@ -149,8 +235,12 @@ Test(tracked_table, the_removal_of_a_key_that_had_expired_is_no_conflict) {
     OK(commit(section));
 }
 
+Test(read_set, the_removal_of_a_key_that_had_expired_is_no_conflict) {
+    check_both_kinds_of_watches(check_expired_key);
+}
+
 /* The commit puts the keys into the store in several batches, and an allocation fails in any one of them. */
-Test(tracked_table, a_commit_without_memory_changes_all_keys_or_none) {
+Test(read_set, a_commit_without_memory_changes_all_keys_or_none) {
     set_old(0, KEYS);
     unsigned refusals = 0;
     for (struct mem_env_fault fault = {.call = MEM_CALL_ANY_MEMORY, .nth = 1, .error = ENOMEM};;
@@ -175,7 +265,7 @@ static void *read_key(void *key) {
 }
 
 /* The keys are enough to reach every shard. */
-Test(tracked_table, only_the_holder_of_a_lock_has_waiters) {
+Test(read_set, only_the_holder_of_a_lock_has_waiters) {
     cr_assert_eq(blitzdb_section_has_waiters(NULL), 0);
     blitzdb_section *paused = write_and_pause(KEYS, 2 * KEYS);
     for (unsigned key = 0; key < 40; key++) {

@@ -11,7 +11,7 @@ Test(watch_table, a_write_visits_only_the_watches_that_can_still_fire) {
     enum { COUNT = 100, HASH = 42 };
     static struct bzd_watch watches[COUNT];
     struct bzd_watchers *watchers = NULL;
-    watches[0].is_for_queue = true;
+    watches[0].owner = BZD_WATCH_OF_QUEUE;
     for (int i = 0; i < COUNT; i++) {
         watches[0].changed = false;
         watches[i].hash = HASH;
