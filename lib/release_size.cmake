@@ -73,7 +73,8 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
          -fno-reorder-blocks -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-sra -fno-ipa-sra -fno-thread-jumps
          -fno-tree-pre -fno-code-hoisting -fno-partial-inlining -fno-shrink-wrap -fno-tree-reassoc -fno-tree-slsr
          -fno-semantic-interposition -fno-guess-branch-probability -fno-schedule-insns2 -fno-expensive-optimizations
-         -fno-ira-hoist-pressure -fno-tree-forwprop -fno-forward-propagate -fno-jump-tables)
+         -fno-ira-hoist-pressure -fno-tree-forwprop -fno-forward-propagate -fno-jump-tables -fno-tree-ch
+         -fno-cse-follow-jumps)
     if(BLITZDB_HAS_OZ) # Older versions lack these options.
         list(APPEND smallest -fno-ipa-modref --param=uninlined-function-insns=1)
     endif()

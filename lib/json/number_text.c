@@ -71,6 +71,17 @@ static const uint8_t *read_tail(const uint8_t *at, const uint8_t *end, struct de
     return at;
 }
 
+/** The quotient must fit into 64 bits. The compiler does not know that, and would call a general routine. */
+static uint64_t divide(wide dividend, uint64_t divisor) {
+#ifdef __x86_64__
+    uint64_t low = (uint64_t)dividend, high = (uint64_t)(dividend >> 64);
+    __asm__ volatile("divq %2" : "+a"(low), "+d"(high) : "r"(divisor) : "cc");
+    return low;
+#else
+    return (uint64_t)(dividend / divisor);
+#endif
+}
+
 /** Rounds a decimal to the nearest double, or returns false if 128 bits are not enough for that. */
 static bool to_double(const struct decimal *decimal, double *number_out) {
     const int64_t exponent = decimal->exponent;
@@ -89,7 +100,7 @@ static bool to_double(const struct decimal *decimal, double *number_out) {
      * rounding that the remainder is not 0. */
     const int up = __builtin_clzll(decimal->digits), down = __builtin_clzll(fives);
     const wide dividend = (wide)(decimal->digits << up) << 62;
-    const uint64_t divisor = fives << down, quotient = (uint64_t)(dividend / divisor);
+    const uint64_t divisor = fives << down, quotient = divide(dividend, divisor);
     const int64_t marked = (int64_t)(quotient | ((wide)quotient * divisor != dividend));
     *number_out = (double)marked * power_of_two(exponent + down - up - 62);
     return true;
