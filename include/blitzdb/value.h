@@ -211,6 +211,13 @@ typedef struct blitzdb_combine_options {
     uint64_t limit;        /**< the maximum size of an intersection or difference; default: no limit */
     /** the key that receives the result, as for blitzdb_derive(); default: none */
     const blitzdb_key *target;
+    /** about the most members that the call may visit; default: no limit. Since 0.1.2 */
+    uint64_t work_max;
+    /**
+     * NULL, or an array that receives the ::blitzdb_type of each source, up to the first one of a wrong type.
+     * A batch does not fill it. Since 0.1.2
+     */
+    uint32_t *types_out;
 } blitzdb_combine_options;
 
 /** Initializer for blitzdb_combine_options: the union of sets. */
@@ -218,6 +225,10 @@ typedef struct blitzdb_combine_options {
 
 /**
  * @brief Returns or stores the union, intersection or difference of sets or sorted sets.
+ *
+ * A call that would exceed `work_max` returns ::BLITZDB_TOO_LARGE before it lists or changes anything. An
+ * event loop can then repeat it on another thread. Every 8 KiB of a source count as one more member. A call
+ * that only counts up to a `limit` succeeds on sources of any size if it finds enough members early.
  *
  * @param[in] db any handle of the database.
  * @param[in] count,sources the keys of the sources; at least one.
@@ -228,7 +239,8 @@ typedef struct blitzdb_combine_options {
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
  * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
- * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
+ * @retval BLITZDB_INVALID an argument is invalid.
+ * @retval BLITZDB_TOO_LARGE an argument is larger than 512 MiB, or the call would exceed `work_max`.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in all sources for a union, in the smallest for an intersection, in the first for a difference.

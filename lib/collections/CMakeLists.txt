@@ -3,6 +3,7 @@ target_sources(
     blitzdb_internal
     PRIVATE reading.c
             members.c
+            combination.c
             put_in_place.c
             remove_in_place.c
             rank_range.c

@@ -23,6 +23,7 @@ target_sources(
             strings/bitfield.c
             strings/hyperloglog.c
             collections/listing.c
+            collections/combination.c
             collections/elements.c
             collections/hash_fields.c
             collections/hash.c

@@ -31,6 +31,9 @@ enum { BZS_WEIGHED_ELEMENTS = 128, BZS_WEIGHED_LIMIT = 1025 };
 /** Estimates the weight of `count` elements of a key from their average size. */
 uint64_t bzs_long_weight(const struct bzs_call *call, struct bzs_slice key, uint64_t count);
 
+/** Estimates the weight of all elements of a key. */
+uint64_t bzs_long_key_weight(const struct bzs_call *call, struct bzs_slice key);
+
 /** Returns true if a call with this limit on the number of elements can be long. */
 static inline bool bzs_long_limit(const struct bzs_call *call, struct bzs_slice key, uint64_t limit) {
     return limit >= BZS_WEIGHED_LIMIT && bzs_long_weight(call, key, limit) >= BZS_LONG_ELEMENTS;
@@ -57,18 +60,6 @@ bool bzs_long_listing(const struct bzs_call *call);
 
 /** Returns true if returning, removing or storing `count` elements of a key is enough work to offload. */
 bool bzs_long_range(const struct bzs_call *call, struct bzs_slice key, uint64_t count);
-
-/** Works like bzs_long_keys() for an intersection, which looks up only the members of its smallest key. */
-bool bzs_long_intersection(const struct bzs_call *call);
-
-/**
- * Works like bzs_long_intersection() for `numkeys key... [LIMIT limit]`. The call is short if random samples
- * show that common members are frequent enough to reach the limit early.
- */
-bool bzs_long_intersection_count(const struct bzs_call *call);
-
-/** Works like bzs_long_keys() for a difference, which looks up only the members of its first key. */
-bool bzs_long_difference(const struct bzs_call *call);
 
 /** Works like bzs_long_range() for the elements between the ranks in arguments 2 and 3. */
 bool bzs_long_ranks(const struct bzs_call *call);

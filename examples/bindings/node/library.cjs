@@ -205,7 +205,8 @@ const STRUCTURES = {
   blitzdb_outcome: 'added:u64 updated:u64 removed:u64 length:u64',
   blitzdb_range: `struct_size:u64 kind:u32 flags:u32 first:i64 last:i64 min_score:f64 max_score:f64 min:ptr
     min_size:u64 max:ptr max_size:u64 offset:u64 limit:u64`,
-  blitzdb_combine_options: 'struct_size:u64 kind:u32 type:u32 aggregate:u32 reserved:u32 weights:ptr limit:u64 target:ptr',
+  blitzdb_combine_options: `struct_size:u64 kind:u32 type:u32 aggregate:u32 reserved:u32 weights:ptr limit:u64 target:ptr
+    work_max:u64 types_out:ptr`,
   blitzdb_stream_id: 'ms:u64 sequence:u64',
   blitzdb_stream_reader: 'group:ptr group_size:u64 consumer:ptr consumer_size:u64',
   blitzdb_stream_group: `name:ptr name_size:u64 last_id_ms:u64 last_id_sequence:u64 entries_read:i64 lag:i64

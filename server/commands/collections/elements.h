@@ -67,24 +67,4 @@ void bzs_elements_scan(struct bzs_call *call, uint32_t type);
 /** Runs HRANDFIELD, SRANDMEMBER or ZRANDMEMBER. */
 void bzs_elements_random(struct bzs_call *call, uint32_t type);
 
-/** Says whether a command replies with, counts or stores a union, intersection or difference. */
-enum bzs_combined {
-    BZS_COMBINED_SHOWN,
-    BZS_COMBINED_COUNTED,
-    /**
-     * The command stores the result in the key of argument 1, and sends an event that is named after the
-     * command.
-     */
-    BZS_COMBINED_STORED,
-};
-
-/** The parsed arguments of SUNION, ZINTERSTORE, SINTERCARD and similar commands. */
-struct bzs_combination {
-    size_t first, count;             /**< the range of the arguments that are source keys */
-    blitzdb_combine_options options; /**< the caller sets `type`, but not `struct_size` and `target` */
-    enum bzs_combined result;
-    unsigned shape; /**< the shape of the reply */
-};
-void bzs_elements_combine(struct bzs_call *call, const struct bzs_combination *combination);
-
 #endif

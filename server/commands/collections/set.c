@@ -2,7 +2,7 @@
  * @file
  * @brief SADD, SMEMBERS, SINTER and the other commands on sets.
  */
-#include "commands/collections/elements.h"
+#include "commands/collections/combination.h"
 #include "commands/keys/scan.h"
 #include "commands/long.h"
 
@@ -91,8 +91,7 @@ static void combine(struct bzs_call *call, uint32_t kind, enum bzs_combined resu
     size_t first = result == BZS_COMBINED_STORED ? 2 : 1;
     blitzdb_combine_options options = {.kind = kind, .type = BLITZDB_TYPE_SET};
 
-    bzs_elements_combine(call,
-                         &(struct bzs_combination){first, call->argc - first, options, result, MEMBERS});
+    bzs_combination_run(call, &(struct bzs_combination){first, call->argc - first, options, result, MEMBERS});
 }
 
 static void run_sunion(struct bzs_call *call) {
@@ -143,7 +142,7 @@ static void run_sintercard(struct bzs_call *call) {
                                           .result = BZS_COMBINED_COUNTED};
 
     if (parse_intercard(call, &combination))
-        bzs_elements_combine(call, &combination);
+        bzs_combination_run(call, &combination);
 }
 
 const struct bzs_command bzs_commands_set[] = {
@@ -264,7 +263,7 @@ const struct bzs_command bzs_commands_set[] = {
      .arguments = "source:key destination:key#1 member"},
     {.name = "sunion",
      .handler = run_sunion,
-     .is_long = bzs_long_keys,
+     .is_long = bzs_union_is_long,
      .arity = -2,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1, .last = -1}},
@@ -276,7 +275,7 @@ const struct bzs_command bzs_commands_set[] = {
      .tips = "nondeterministic_output_order"},
     {.name = "sunionstore",
      .handler = run_sunionstore,
-     .is_long = bzs_long_keys,
+     .is_long = bzs_union_is_long,
      .arity = -3,
      .flags = BZS_WRITE | BZS_DENYOOM,
      .keys = {{BZS_OW | BZS_UPDATE, .first = 1}, {BZS_RO | BZS_ACCESS, .first = 2, .last = -1}},
@@ -287,7 +286,7 @@ const struct bzs_command bzs_commands_set[] = {
      .arguments = "destination:key *key:key#1"},
     {.name = "sinter",
      .handler = run_sinter,
-     .is_long = bzs_long_intersection,
+     .is_long = bzs_intersection_is_long,
      .arity = -2,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1, .last = -1}},
@@ -299,7 +298,7 @@ const struct bzs_command bzs_commands_set[] = {
      .tips = "nondeterministic_output_order"},
     {.name = "sinterstore",
      .handler = run_sinterstore,
-     .is_long = bzs_long_intersection,
+     .is_long = bzs_intersection_is_long,
      .arity = -3,
      .flags = BZS_WRITE | BZS_DENYOOM,
      .keys = {{BZS_RW | BZS_UPDATE, .first = 1}, {BZS_RO | BZS_ACCESS, .first = 2, .last = -1}},
@@ -310,7 +309,7 @@ const struct bzs_command bzs_commands_set[] = {
      .arguments = "destination:key *key:key#1"},
     {.name = "sdiff",
      .handler = run_sdiff,
-     .is_long = bzs_long_difference,
+     .is_long = bzs_difference_is_long,
      .arity = -2,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1, .last = -1}},
@@ -322,7 +321,7 @@ const struct bzs_command bzs_commands_set[] = {
      .tips = "nondeterministic_output_order"},
     {.name = "sdiffstore",
      .handler = run_sdiffstore,
-     .is_long = bzs_long_difference,
+     .is_long = bzs_difference_is_long,
      .arity = -3,
      .flags = BZS_WRITE | BZS_DENYOOM,
      .keys = {{BZS_OW | BZS_UPDATE, .first = 1}, {BZS_RO | BZS_ACCESS, .first = 2, .last = -1}},
@@ -333,7 +332,7 @@ const struct bzs_command bzs_commands_set[] = {
      .arguments = "destination:key *key:key#1"},
     {.name = "sintercard",
      .handler = run_sintercard,
-     .is_long = bzs_long_intersection_count,
+     .is_long = bzs_intersection_count_is_long,
      .arity = -3,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1, .is_counted = true}},

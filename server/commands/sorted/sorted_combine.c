@@ -5,8 +5,7 @@
 #include <stdlib.h>
 
 #include "base/floating.h"
-#include "commands/collections/elements.h"
-#include "commands/long.h"
+#include "commands/collections/combination.h"
 
 static bool parse_sources(struct bzs_call *call, struct bzs_combination *combination) {
     int64_t count = 0;
@@ -108,7 +107,7 @@ static void combine(struct bzs_call *call, uint32_t kind, enum bzs_combined resu
     if (error != NULL)
         refuse_options(call, &combination, error);
     else
-        bzs_elements_combine(call, &combination);
+        bzs_combination_run(call, &combination);
     free(weights);
 }
 
@@ -143,7 +142,7 @@ static void run_zdiffstore(struct bzs_call *call) {
 const struct bzs_command bzs_commands_sorted_combine[] = {
     {.name = "zunion",
      .handler = run_zunion,
-     .is_long = bzs_long_keys,
+     .is_long = bzs_union_is_long,
      .arity = -3,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1, .is_counted = true}},
@@ -156,7 +155,7 @@ const struct bzs_command bzs_commands_sorted_combine[] = {
      .history = "8.8.0 AGGREGATE COUNT"},
     {.name = "zunionstore",
      .handler = run_zunionstore,
-     .is_long = bzs_long_keys,
+     .is_long = bzs_union_is_long,
      .arity = -4,
      .flags = BZS_WRITE | BZS_DENYOOM,
      .keys = {{BZS_OW | BZS_UPDATE, .first = 1}, {BZS_RO | BZS_ACCESS, .first = 2, .is_counted = true}},
@@ -169,7 +168,7 @@ const struct bzs_command bzs_commands_sorted_combine[] = {
      .history = "8.8.0 AGGREGATE COUNT"},
     {.name = "zinter",
      .handler = run_zinter,
-     .is_long = bzs_long_intersection,
+     .is_long = bzs_intersection_is_long,
      .arity = -3,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1, .is_counted = true}},
@@ -182,7 +181,7 @@ const struct bzs_command bzs_commands_sorted_combine[] = {
      .history = "8.8.0 AGGREGATE COUNT"},
     {.name = "zinterstore",
      .handler = run_zinterstore,
-     .is_long = bzs_long_intersection,
+     .is_long = bzs_intersection_is_long,
      .arity = -4,
      .flags = BZS_WRITE | BZS_DENYOOM,
      .keys = {{BZS_OW | BZS_UPDATE, .first = 1}, {BZS_RO | BZS_ACCESS, .first = 2, .is_counted = true}},
@@ -195,7 +194,7 @@ const struct bzs_command bzs_commands_sorted_combine[] = {
      .history = "8.8.0 AGGREGATE COUNT"},
     {.name = "zintercard",
      .handler = run_zintercard,
-     .is_long = bzs_long_intersection_count,
+     .is_long = bzs_intersection_count_is_long,
      .arity = -3,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1, .is_counted = true}},
@@ -206,7 +205,7 @@ const struct bzs_command bzs_commands_sorted_combine[] = {
      .arguments = "numkeys:integer *key:key ?limit:integer=LIMIT"},
     {.name = "zdiff",
      .handler = run_zdiff,
-     .is_long = bzs_long_difference,
+     .is_long = bzs_difference_is_long,
      .arity = -3,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1, .is_counted = true}},
@@ -217,7 +216,7 @@ const struct bzs_command bzs_commands_sorted_combine[] = {
      .arguments = "numkeys:integer *key:key ?withscores=WITHSCORES"},
     {.name = "zdiffstore",
      .handler = run_zdiffstore,
-     .is_long = bzs_long_difference,
+     .is_long = bzs_difference_is_long,
      .arity = -4,
      .flags = BZS_WRITE | BZS_DENYOOM,
      .keys = {{BZS_OW | BZS_UPDATE, .first = 1}, {BZS_RO | BZS_ACCESS, .first = 2, .is_counted = true}},

@@ -162,6 +162,8 @@ def sets() -> Iterator[Workload]:
     yield row("sdiff", lambda s: "SDIFF set other", **HEAVY)
     yield row("sintercard-limit", lambda s: "SINTERCARD 2 set other LIMIT 1")
     yield row("sunionstore", lambda s: "SUNIONSTORE result set other", **HEAVY)
+    yield row("sintercard-limit", lambda s: "SINTERCARD 2 set other LIMIT 10", size=20000)
+    yield row("sinterstore", lambda s: "SINTERSTORE result set other", size=5)
     yield Workload("set", "integers", lambda s: [f"SADD ids {s.beyond}", f"SREM ids {s.number}"], 40, "members",
                    in_chunks("SADD ids", str))
     row = partial(Workload, "set", size=40, unit="members", pipeline=4,
@@ -211,8 +213,10 @@ def lists() -> Iterator[Workload]:
         yield row("lmove", lambda s: ["LMOVE list active LEFT RIGHT", "LMOVE active list LEFT RIGHT"])
         yield row("lindex", lambda s: f"LINDEX list {s.any}")
     row = partial(Workload, "list", size=200, unit="elements", fill=fill)
+    empty_queues = " ".join(f"queue:{n}" for n in range(19))
     yield row("rpush-lpop-10", lambda s: [f"RPUSH list {ten_new(s, 'job:{}')}", "LPOP list 10"], pipeline=4)
     yield row("rpush-blpop", lambda s: [f"RPUSH list job:{s.beyond}", "BLPOP list 5"])
+    yield row("rpush-blpop-20-keys", lambda s: [f"RPUSH list job:{s.beyond}", f"BLPOP {empty_queues} list 5"])
     yield row("lrange", lambda s: "LRANGE list 0 -1", **HEAVY)
     yield row("lpos", lambda s: f"LPOS list job:{s.any}", pipeline=4)
     row = partial(Workload, "list", size=20000, unit="bytes", fill=lambda size: [("RPUSH", "list", noise(size))] * 10)

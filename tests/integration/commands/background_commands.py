@@ -523,15 +523,19 @@ def limited_intersections(stage):
     stage.own.ask("SADD", "apart", *range(len(LONG)))
     stage.own.ask("RPUSH", "list", *LONG)
     stage.own.ask("ZUNIONSTORE", "sorted", 1, "set")
+    script = ("EVAL", "return redis.call('SINTERCARD', 2, KEYS[1], KEYS[2], 'LIMIT', 5)", 2, "set")
     with stage.pool_held():
         waiting = [send(stage.client(), line) for line in (
             "SINTERCARD 3 set twin apart LIMIT 1", "SINTERCARD 2 set twin LIMIT 4000", "ZINTERCARD 2 set sorted LIMIT 0")]
         same(stage.run("SINTERCARD 2 set twin LIMIT 5"), 5)
         same(stage.run("ZINTERCARD 3 sorted set twin LIMIT 100"), 100)
+        same(stage.own.ask(*script, "twin"), 5)
         expect(all(is_silent(client) for client in waiting), "long counts wait for the pool")
     same([client.read() for client in waiting], [0, 4000, len(LONG)])
     for keys in ("set list", "list set", "set sorted"):
-        expect("WRONGTYPE" in str(stage.run("SINTERCARD 2 %s LIMIT 1" % keys)), "sampling hides no wrong type")
+        expect("WRONGTYPE" in str(stage.run("SINTERCARD 2 %s LIMIT 1" % keys)), "a limit hides no wrong type")
+    stage.run("CONFIG RESETSTAT", "SUNIONSTORE new set new twin")  # It starts on the worker, and is then offloaded.
+    same([stage.own.info("stats")["keyspace_" + name] for name in ("hits", "misses")], ["2", "1"])
 
 
 def limited_geo_searches(stage):

@@ -141,8 +141,8 @@ typedef struct blitzdb_range { size_t struct_size; uint32_t kind; uint32_t flags
     double min_score; double max_score; const void *min; size_t min_size; const void *max; size_t max_size;
     uint64_t offset; uint64_t limit; } blitzdb_range;
 typedef struct blitzdb_combine_options { size_t struct_size; uint32_t kind; uint32_t type; uint32_t aggregate;
-    uint32_t reserved; const double *weights; uint64_t limit; const blitzdb_key *target; }
-    blitzdb_combine_options;
+    uint32_t reserved; const double *weights; uint64_t limit; const blitzdb_key *target; uint64_t work_max; uint32_t
+    *types_out; } blitzdb_combine_options;
 typedef struct blitzdb_packed_element { uint32_t size; uint32_t value_size; double score; int64_t expire_at_ms; }
     blitzdb_packed_element;
 typedef struct blitzdb_packed_elements { blitzdb *db; void *data; size_t size; size_t room; blitzdb_status status;

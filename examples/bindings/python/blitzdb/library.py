@@ -181,6 +181,8 @@ class CombineOptions(ctypes.Structure):
         ("weights", POINTER(c_double)),
         ("limit", c_uint64),
         ("target", POINTER(Key)),
+        ("work_max", c_uint64),
+        ("types_out", POINTER(c_uint32)),
     ]
 
 

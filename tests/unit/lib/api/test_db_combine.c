@@ -214,7 +214,7 @@ Test(db_combine, reaches_the_limit_early_at_every_size) {
         fill(3, size - size / 4, 2 * size);
 
         cr_assert_eq(count_common(1, 1), 1);
-        cr_assert_leq(searches, 8 * 64, "%u members", size);
+        cr_assert_leq(searches, 8 * 8, "%u members", size);
         cr_assert_eq(count_common(1, UINT32_MAX), size / 4);
         cr_assert_eq(searches, size);
     }
@@ -252,6 +252,103 @@ Test(db_combine, reaches_a_small_limit_without_comparing_pages) {
     cr_assert_eq(comparisons, 0);
     cr_assert_eq(count_common(0, 100), 100);
     cr_assert_eq(comparisons, 1);
+}
+
+static const unsigned target_name = 99;
+
+/** Combines the sources `first` and `first + 2` within a work limit. */
+static blitzdb_status combine_within(uint64_t work_max, uint32_t kind, unsigned first, uint64_t limit,
+                                     bool stores) {
+    const unsigned names[] = {first, first + 2};
+    const blitzdb_key keys[] = {{&names[0], sizeof *names, 0}, {&names[1], sizeof *names, 0}};
+    const blitzdb_key target = {&target_name, sizeof target_name, 0};
+    const blitzdb_combine_options options = {.struct_size = sizeof options,
+                                             .kind = kind,
+                                             .type = BLITZDB_TYPE_SORTED_SET,
+                                             .limit = limit,
+                                             .target = stores ? &target : NULL,
+                                             .work_max = work_max};
+    searches = 0;
+    return blitzdb_combine(db, 2, keys, &options, NULL, NULL, NULL);
+}
+
+/* A union reads all members. The other kinds look up those of one source, unless reading all is cheaper. */
+Test(db_combine, refuses_more_work_than_allowed_and_changes_nothing) {
+    static const struct {
+        uint32_t kind;
+        unsigned first;
+        uint64_t work;
+    } cases[] = {{BLITZDB_UNION, 0, 110},
+                 {BLITZDB_INTERSECTION, 0, 20},
+                 {BLITZDB_INTERSECTION, 2, 20},
+                 {BLITZDB_DIFFERENCE, 0, 20},
+                 {BLITZDB_DIFFERENCE, 2, 110}};
+    fill(0, 0, 10);
+    fill(2, 5, 105);
+    fill(4, 0, 10);
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        cr_assert_eq(combine_within(cases[i].work - 1, cases[i].kind, cases[i].first, 0, true),
+                     BLITZDB_TOO_LARGE);
+        cr_assert_eq(blitzdb_exists(db, &target_name, sizeof target_name), BLITZDB_NOT_FOUND);
+        cr_assert_eq(combine_within(cases[i].work, cases[i].kind, cases[i].first, 0, true), BLITZDB_OK);
+        cr_assert_eq(blitzdb_del(db, &target_name, sizeof target_name), BLITZDB_OK);
+    }
+}
+
+Test(db_combine, counts_a_long_member_as_more_work) {
+    static const char member[100 * 8192];
+    cr_assert_eq(blitzdb_set_add(db, &(unsigned){0}, sizeof(unsigned), member, sizeof member), BLITZDB_OK);
+
+    cr_assert_eq(combine_within(100, BLITZDB_UNION, 0, 0, false), BLITZDB_TOO_LARGE);
+    cr_assert_eq(combine_within(150, BLITZDB_UNION, 0, 0, false), BLITZDB_OK);
+}
+
+/* The sources 1 and 3 share half of their members, and the sources 3 and 5 share none. */
+Test(db_combine, counts_large_sources_only_while_the_limit_is_in_reach) {
+    enum { WORK_MAX = 400 };
+    fill(1, 0, 2 * MEMBER_COUNT);
+    fill(3, MEMBER_COUNT, 3 * MEMBER_COUNT);
+    fill(5, 3 * MEMBER_COUNT, 5 * MEMBER_COUNT);
+
+    cr_assert_eq(combine_within(WORK_MAX, BLITZDB_INTERSECTION, 1, 1, false), BLITZDB_OK);
+    cr_assert_eq(searches, 1);
+    cr_assert_eq(combine_within(WORK_MAX, BLITZDB_INTERSECTION, 1, 20, false), BLITZDB_OK);
+    cr_assert_eq(combine_within(WORK_MAX, BLITZDB_DIFFERENCE, 1, 20, false), BLITZDB_OK);
+    cr_assert_eq(combine_within(WORK_MAX, BLITZDB_INTERSECTION, 3, 1, false), BLITZDB_TOO_LARGE);
+    cr_assert_eq(searches, WORK_MAX / 4);
+
+    cr_assert_eq(combine_within(WORK_MAX, BLITZDB_INTERSECTION, 1, WORK_MAX, false), BLITZDB_TOO_LARGE);
+    cr_assert_eq(searches, 0);
+    cr_assert_eq(combine_within(WORK_MAX, BLITZDB_INTERSECTION, 1, 0, false), BLITZDB_TOO_LARGE);
+    cr_assert_eq(combine_within(WORK_MAX, BLITZDB_INTERSECTION, 1, 1, true), BLITZDB_TOO_LARGE);
+    cr_assert_eq(combine_within(WORK_MAX, BLITZDB_UNION, 1, 1, false), BLITZDB_TOO_LARGE);
+    cr_assert_eq(combine_within(1, BLITZDB_INTERSECTION, 1, 1, false), BLITZDB_TOO_LARGE);
+}
+
+Test(db_combine, reports_the_types_up_to_the_first_wrong_one) {
+    const unsigned names[] = {0, 2, 1, 4};
+    blitzdb_key keys[4];
+    uint32_t types[] = {99, 99, 99, 99};
+    for (size_t i = 0; i < 4; i++)
+        keys[i] = (blitzdb_key){&names[i], sizeof *names, 0};
+    fill(0, 0, 1);
+    fill(1, 0, 1);
+    blitzdb_combine_options options = {.struct_size = sizeof options, .target = &keys[1], .types_out = types};
+
+    cr_assert_eq(blitzdb_combine(db, 4, keys, &options, NULL, NULL, NULL), BLITZDB_WRONG_TYPE);
+    cr_assert(types[0] == BLITZDB_TYPE_SET && types[1] == BLITZDB_TYPE_NONE);
+    cr_assert(types[2] == BLITZDB_TYPE_SORTED_SET && types[3] == 99);
+
+    /* A batch runs after the call has returned, when the array may be gone. */
+    blitzdb_batch *batch;
+    blitzdb *inside;
+    types[0] = 99;
+    cr_assert_eq(blitzdb_batch_create(db, &batch), BLITZDB_OK);
+    cr_assert_eq(blitzdb_batch_handle(batch, &inside), BLITZDB_OK);
+    cr_assert_eq(blitzdb_combine(inside, 1, keys, &options, NULL, NULL, NULL), BLITZDB_OK);
+    cr_assert_eq(blitzdb_batch_commit(batch, BLITZDB_DURABILITY_DEFAULT, NULL), BLITZDB_OK);
+    blitzdb_batch_destroy(batch);
+    cr_assert_eq(types[0], 99);
 }
 
 static uint64_t entry_bytes(void) {
