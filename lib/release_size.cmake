@@ -57,7 +57,7 @@ set(unwound
     "^(order/(key_tree|orders)|geo/db_|sort/|dump/)"
     "^query/(db_query|index_scan|nearest|result|text_search)"
     "(db|index|table)_scan|db_hyperloglog|hyperloglog_format"
-    "_read[.]|reading|deliver|db_list|tree_common|request|/call|lock_posix")
+    "_read[.]|deliver|db_list|request|/call|lock_posix")
 
 include(CheckCCompilerFlag)
 include(CheckLinkerFlag)
