@@ -146,17 +146,26 @@ static bool has_hash_order(const struct bzd_value *set) {
 }
 
 /**
- * Returns true if an intersection, or a difference of two sets, should compare its first two sets page by
+ * Returns true if the stored items of the first two sets can be compared without decoding them, in an
+ * intersection or in a difference of two sets.
+ */
+static bool compares_items(const struct bzd_combination *job) {
+    const bool suits_kind = job->options.kind == BLITZDB_INTERSECTION
+                                ? job->count > 1
+                                : job->options.kind == BLITZDB_DIFFERENCE && job->count == 2;
+    return suits_kind && !bzd_value_has_scores(job->result) && job->sources->value->trees->root != 0 &&
+           !bzd_tree_is_intset(job->sources->value->trees) && has_hash_order(job->sources[1].value);
+}
+
+/**
+ * Returns true if the job should compare its first two sets page by
  * page. That is cheaper than looking up each member of the first set, unless the second set is much larger.
  */
 static bool goes_by_pages(const struct bzd_combination *job) {
     enum { READS_FOR_SEARCH = 8 };
-    const bool suits_kind = job->options.kind == BLITZDB_INTERSECTION
-                                ? job->count > 1
-                                : job->options.kind == BLITZDB_DIFFERENCE && job->count == 2;
-    return suits_kind && !bzd_value_has_scores(job->result) &&
+    return compares_items(job) &&
            bzd_value_count(job->sources[1].value) < READS_FOR_SEARCH * bzd_value_count(job->sources->value) &&
-           has_hash_order(job->sources[0].value) && has_hash_order(job->sources[1].value);
+           has_hash_order(job->sources[0].value);
 }
 
 /**
@@ -377,14 +386,17 @@ static bool reaches_limit_early(struct bzd_combination *job) {
 /** Collects the members of an intersection or a difference. */
 static int sift_sources(struct bzd_combination *job) {
     job->skipped = 1;
-    if (goes_by_pages(job)) {
-        if (reaches_limit_early(job))
-            return ENOUGH;
-        job->skipped = 2;
-        return bzd_tree_compare(job->sources[0].value->trees, job->sources[1].value->trees,
-                                job->options.kind == BLITZDB_INTERSECTION, sift_item, job);
-    }
-    return is_table_worthwhile(job) ? sift_in_table(job) : sift_all(job);
+    const bool by_pages = goes_by_pages(job);
+    if (!by_pages && is_table_worthwhile(job))
+        return sift_in_table(job);
+    if (!by_pages && !(compares_items(job) && bzd_limit_allows_prefetch(job->options.limit)))
+        return sift_all(job);
+    if (reaches_limit_early(job))
+        return ENOUGH;
+    job->skipped = 2;
+    return (by_pages ? bzd_tree_compare
+                     : bzd_tree_search_all)(job->sources[0].value->trees, job->sources[1].value->trees,
+                                            job->options.kind == BLITZDB_INTERSECTION, sift_item, job);
 }
 
 /**

@@ -59,6 +59,12 @@ bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms);
  */
 int bzd_tree_compare(const struct bzd_tree *tree, const struct bzd_tree *other, bool wants_common,
                      int (*see)(void *user, struct bzd_slice item), void *user);
+/**
+ * Works like bzd_tree_compare(), but searches `other` for each item of `tree`, which may be any compact tree.
+ * The searches run in batches, so that their cache misses overlap.
+ */
+int bzd_tree_search_all(const struct bzd_tree *tree, const struct bzd_tree *other, bool wants_common,
+                        int (*see)(void *user, struct bzd_slice item), void *user);
 
 /** bzd_tree_defrag() stops moving the blobs of a page once it has moved this many bytes. */
 enum { BZD_DEFRAG_BYTES = 128 * 1024 };

@@ -1,8 +1,10 @@
 /**
  * Finds the items that two hashed trees share, or do not share. Both are ordered by the same hash, so they
- * are compared page by page.
+ * can be compared page by page. If one is much larger, it is searched for the items of the other instead.
  */
 #include "pages/tree.h"
+
+#include "pages/tree_prefetch.h"
 
 /** The items of a page, chained by tag. A link is an index plus 1. */
 struct tag_lookup {
@@ -66,5 +68,31 @@ int bzd_tree_compare(const struct bzd_tree *tree, const struct bzd_tree *other, 
             if (tag_lookup.is_common[i] == wants_common)
                 answer = see(user, bytes_of(here.heap, &tag_lookup.cells[i]));
     } while (answer == 0 && bzd_place_turn_page(&here, false));
+    return answer;
+}
+
+int bzd_tree_search_all(const struct bzd_tree *tree, const struct bzd_tree *other, bool wants_common,
+                        int (*see)(void *user, struct bzd_slice item), void *user) {
+    const struct bzd_heap *heap = tree->home.heap;
+    struct bzd_slice items[BZD_PREFETCH_BATCH_MAX];
+    struct bzd_descent searches[BZD_PREFETCH_BATCH_MAX];
+    struct bzd_place here, there = {.heap = heap}; /* A match in one page needs no path. */
+    int answer = 0;
+    bzd_place_at_rank(&here, tree, 0);
+    for (bool has_more = true; has_more && answer == 0;) {
+        unsigned count = 0;
+        for (; has_more && count < BZD_PREFETCH_BATCH_MAX; count++) {
+            items[count] = bzd_place_item(&here);
+            searches[count].key = tree->shape->key(heap, items[count]);
+            has_more = bzd_place_step(&here, false);
+        }
+        bzd_tree_descend(other, searches, count);
+        for (unsigned i = 0; i < count && answer == 0; i++) {
+            there.page = (struct bzd_page *)searches[i].block;
+            if (bzd_place_match_name(&there, (uint32_t)searches[i].key, items[i].size,
+                                     bzd_item_unescaped(items[i])) == wants_common)
+                answer = see(user, items[i]);
+        }
+    }
     return answer;
 }

@@ -98,7 +98,7 @@ blitzdb_add_unit_test(lib/collections/many_in_transaction -Wl,--wrap=bzd_arena_a
 blitzdb_add_unit_test(lib/collections/interpolation -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/integer_set -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/prefetch -Wl,--wrap=bzd_page_body,--wrap=bzd_page_prefetch
-                      -Wl,--wrap=bzd_block_prefetch,--wrap=bzd_tree_prefetch_hashes)
+                      -Wl,--wrap=bzd_block_prefetch,--wrap=bzd_tree_prefetch_hashes,--wrap=bzd_tree_descend)
 blitzdb_add_unit_test(lib/collections/small_writes -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/collection_order)
 blitzdb_add_unit_test(lib/collections/collection_moves -Wl,--wrap=bzd_arena_alloc)

@@ -179,6 +179,58 @@ Test(db_combine, subtracts_one_set_from_another) {
     }
 }
 
+enum { NAME_BYTES_MAX = 400 };
+
+/** Makes a name that begins with its number. Some names are integers, and the padded ones may need a blob. */
+static size_t padded_name(unsigned number, unsigned padding, char name_out[NAME_BYTES_MAX]) {
+    return (size_t)snprintf(name_out, NAME_BYTES_MAX, "%u%*s", number, number % 3 == 0 ? 0 : (int)padding,
+                            "");
+}
+
+static int count_leading_number(void *counts, const blitzdb_element *member) {
+    char name[NAME_BYTES_MAX] = "";
+    memcpy(name, member->data, member->size);
+    ((uint8_t *)counts)[strtoul(name, NULL, 10)]++;
+    return 0;
+}
+
+/* The large set has the even numbers. The small one is compact with one or several pages, or is hashed. */
+Test(db_combine, searches_a_much_larger_set_for_each_member) {
+    enum { END = 6000, STEP = 7 };
+    static const unsigned paddings[] = {1, 55, 300}, counts[] = {1, 31, 32, 33, 120, 300};
+    const blitzdb_key keys[] = {{"small", 5, 0}, {"large", 5, 0}};
+    char name[NAME_BYTES_MAX];
+    for (size_t i = 0; i < sizeof paddings / sizeof *paddings; i++) {
+        cr_assert_eq(blitzdb_flush_all(db), BLITZDB_OK);
+        for (unsigned number = 0; number < END; number += 2)
+            cr_assert_eq(blitzdb_set_add(db, "large", 5, name, padded_name(number, paddings[i], name)),
+                         BLITZDB_OK);
+        for (unsigned added = 0, round = 0; round < 2 * sizeof counts / sizeof *counts; round++) {
+            for (; added < counts[round / 2]; added++)
+                cr_assert_eq(
+                    blitzdb_set_add(db, "small", 5, name, padded_name(added * STEP, paddings[i], name)),
+                    BLITZDB_OK);
+            const bool subtracts = round % 2 != 0;
+            const blitzdb_combine_options options = {
+                sizeof options, .kind = subtracts ? BLITZDB_DIFFERENCE : BLITZDB_INTERSECTION};
+            uint8_t seen[END] = {0};
+
+            cr_assert_eq(blitzdb_combine(db, 2, keys, &options, count_leading_number, seen, NULL),
+                         BLITZDB_OK);
+
+            for (unsigned number = 0; number < END; number++)
+                cr_assert_eq(seen[number],
+                             number % STEP == 0 && number / STEP < added && number % 2 == subtracts,
+                             "number %u of %u members, padding %u", number, added, paddings[i]);
+        }
+        blitzdb_outcome outcome;
+        const blitzdb_combine_options limited = {sizeof limited, .kind = BLITZDB_INTERSECTION, .limit = 40};
+        cr_assert_eq(blitzdb_combine(db, 2, keys, &limited, NULL, NULL, &outcome), BLITZDB_OK);
+        cr_assert_eq(outcome.length, 40);
+    }
+    cr_assert_eq(comparisons, 0);
+}
+
 /** Counts the members that the sources `first` and `first + 2` have in common. */
 static uint64_t count_common(unsigned first, uint64_t limit) {
     const unsigned names[] = {first, first + 2};

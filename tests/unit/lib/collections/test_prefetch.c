@@ -13,7 +13,7 @@ struct addresses {
 };
 
 static struct addresses items, pages, whole_pages, roots;
-static size_t prefetched_names;
+static size_t prefetched_names, descents_in_batches;
 
 static void record(struct addresses *addresses, const void *address) {
     if (addresses->count < ADDRESSES_MAX)
@@ -21,7 +21,7 @@ static void record(struct addresses *addresses, const void *address) {
 }
 
 static void forget(void) {
-    items.count = pages.count = whole_pages.count = roots.count = prefetched_names = 0;
+    items.count = pages.count = whole_pages.count = roots.count = prefetched_names = descents_in_batches = 0;
 }
 
 static bool contains(const struct addresses *addresses, const void *address) {
@@ -46,6 +46,13 @@ void __real_bzd_block_prefetch(const void *block);
 void __wrap_bzd_block_prefetch(const void *block);
 void __real_bzd_tree_prefetch_hashes(const struct bzd_tree *tree, struct bzd_descent *descents, size_t count);
 void __wrap_bzd_tree_prefetch_hashes(const struct bzd_tree *tree, struct bzd_descent *descents, size_t count);
+void __real_bzd_tree_descend(const struct bzd_tree *tree, struct bzd_descent *descents, size_t count);
+void __wrap_bzd_tree_descend(const struct bzd_tree *tree, struct bzd_descent *descents, size_t count);
+
+void __wrap_bzd_tree_descend(const struct bzd_tree *tree, struct bzd_descent *descents, size_t count) {
+    descents_in_batches += count;
+    __real_bzd_tree_descend(tree, descents, count);
+}
 
 const uint8_t *__wrap_bzd_page_body(const struct bzd_page *page, unsigned index) {
     const uint8_t *body = __real_bzd_page_body(page, index);
@@ -207,27 +214,28 @@ static uint64_t combine(unsigned kind, uint32_t type, uint64_t limit) {
     return outcome.length;
 }
 
-static void check_combinations(uint32_t type, const char *prefix) {
+/** `batched` counts the names whose cache misses overlap. */
+static void check_combinations(uint32_t type, const char *prefix, const size_t *batched) {
     enum { FEW = 150, COMMON = FEW / 3 };
     load("few", type, prefix, FEW, 1);
     load("many", type, prefix, LARGE, 3);
 
     cr_assert_eq(combine(BLITZDB_INTERSECTION, type, 0), COMMON);
-    cr_assert_eq(prefetched_names, FEW);
+    cr_assert_eq(*batched, FEW);
     cr_assert_eq(combine(BLITZDB_DIFFERENCE, type, 0), FEW - COMMON);
-    cr_assert_eq(prefetched_names, FEW);
+    cr_assert_eq(*batched, FEW);
     cr_assert_eq(combine(BLITZDB_INTERSECTION, type, COMMON - 1), COMMON - 1);
     cr_assert_eq(combine(BLITZDB_INTERSECTION, type, 2), 2);
-    cr_assert_eq(prefetched_names, 0);
+    cr_assert_eq(*batched, 0);
 
     OK(blitzdb_del(db, T("few")));
     OK(blitzdb_del(db, T("many")));
 }
 
 Test(prefetch, precedes_the_lookups_of_intersections_and_differences) {
-    check_combinations(SET, "m");
-    check_combinations(SET, "");
-    check_combinations(SORTED, "m");
+    check_combinations(SET, "m", &descents_in_batches);
+    check_combinations(SET, "", &prefetched_names);
+    check_combinations(SORTED, "m", &prefetched_names);
 }
 
 Test(prefetch, of_keys_loads_the_page_of_a_small_collection) {
