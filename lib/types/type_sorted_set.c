@@ -1,5 +1,7 @@
 #include "types/type_sorted_set.h"
 
+#include <math.h>
+
 #include "pages/tree_bulk.h"
 #include "types/name_index.h"
 
@@ -62,9 +64,19 @@ const blitzdb_element *bzd_sorted_set_look_up(const struct bzd_tree *trees, stru
     return found_out->is_there ? &found_out->it.element : NULL;
 }
 
-/** Counts the members whose score, mapped by key_of_bits(), is less than `key`. */
+/**
+ * Counts the members whose score, mapped by key_of_bits(), is less than `key`. The ranges of queues and rate
+ * limiters usually begin before the first member, and often end there too or at infinity, which needs no
+ * search.
+ */
 static uint64_t rank_of_key(const struct bzd_tree *trees, uint64_t key) {
+    const struct bzd_heap *heap = trees->home.heap;
+    const bzd_ref root = trees[MEMBERS].root;
     struct bzd_place place;
+    if (root == 0 || key <= key_of_member(heap, bzd_tree_first(heap, root)))
+        return 0;
+    if (key > key_of_bits(bits_of(HUGE_VAL)))
+        return bzd_tree_count(heap, root);
     (void)bzd_place_at_bound(&place, &trees[MEMBERS], &(struct bzd_bound){.key = key, .is_before = is_below});
     return bzd_place_rank(&place);
 }

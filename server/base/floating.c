@@ -37,6 +37,15 @@ static bool parse_short(struct bzs_slice text, double *number_out) {
     return true;
 }
 
+/** Parses the usual open ends of a range of scores. */
+static bool parse_infinity(struct bzs_slice text, double *number_out) {
+    if (text.size != 4 || memcmp(text.data + 1, "inf", 3) != 0 ||
+        (text.data[0] != '-' && text.data[0] != '+'))
+        return false;
+    *number_out = text.data[0] == '-' ? -HUGE_VAL : HUGE_VAL;
+    return true;
+}
+
 static bool parse_any(struct bzs_slice text, bool is_lenient, double *number_out) {
     char copy[5 * 1024]; /* This is four times the size of the longest exact decimal form of a double. */
     if (text.size >= sizeof(copy))
@@ -59,7 +68,8 @@ bool bzs_parse_double(struct bzs_slice text, double *number_out) {
 }
 
 bool bzs_parse_double_leniently(struct bzs_slice text, double *number_out) {
-    return parse_short(text, number_out) || parse_any(text, true, number_out);
+    return parse_short(text, number_out) || parse_infinity(text, number_out) ||
+           parse_any(text, true, number_out);
 }
 
 /** The number digits * 10^exponent. */
