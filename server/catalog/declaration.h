@@ -274,6 +274,12 @@ struct bzs_command {
     /** Argument 1 is the only key that the command reads or writes. This is derived from the other fields. */
     bool has_one_key;
     /**
+     * The handler calls `is_long` itself, and only if it finds many elements
+     * (commands/collections/elements.h). That saves a lookup in most calls. A script still calls `is_long` in
+     * advance.
+     */
+    bool defers_is_long;
+    /**
      * The index of an argument that names a field or member of the key in argument 1, or -1 for the last
      * argument. It is 0 if there is none. Pipelines prefetch this element.
      */

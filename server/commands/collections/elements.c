@@ -4,6 +4,7 @@
 
 #include "commands/keys/encoding.h"
 #include "commands/keys/scan.h"
+#include "session/dispatch/offload.h"
 
 static const struct {
     int64_t events;   /**< the class of the type's keyspace events */
@@ -78,14 +79,27 @@ void bzs_elements_length(struct bzs_call *call, uint32_t type) {
     bzs_elements_read(call, key, length > 0);
 }
 
+static int add_if_few(void *listing, const blitzdb_element *element) {
+    return bzs_elements_are_many(listing) ? 1 : bzs_listing_add(listing, element);
+}
+
 void bzs_elements_range(struct bzs_call *call, uint32_t type, const blitzdb_range *range, unsigned shape) {
     struct bzs_slice key = call->argv[1];
     struct bzs_listing listing;
     uint64_t count = 0;
 
     bzs_listing_begin(&listing, call, shape | BZS_RESTARTABLE, &count);
-    bzs_elements_end_read(&listing, blitzdb_collection_range(call->db, key.data, key.size, type, range,
-                                                             bzs_listing_add, &listing, &count));
+
+    blitzdb_status status =
+        blitzdb_collection_range(call->db, key.data, key.size, type, range, add_if_few, &listing, &count);
+
+    if (bzs_elements_are_many(&listing)) {
+        if (bzs_offload_if_long(call))
+            return;
+        status = blitzdb_collection_range(call->db, key.data, key.size, type, range, bzs_listing_add,
+                                          &listing, &count);
+    }
+    bzs_elements_end_read(&listing, status);
 }
 
 void bzs_elements_find(struct bzs_call *call, uint32_t type, unsigned shape) {

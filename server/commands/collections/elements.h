@@ -9,6 +9,7 @@
 #define BLITZDB_SERVER_ELEMENTS_H
 
 #include "commands/collections/listing.h"
+#include "commands/long.h"
 #include "session/changes.h"
 
 /** Up to this many elements of a command are kept on the stack. */
@@ -51,6 +52,15 @@ void bzs_elements_end_read(struct bzs_listing *listing, blitzdb_status status);
 
 /** Runs HLEN, SCARD, ZCARD or LLEN. */
 void bzs_elements_length(struct bzs_call *call, uint32_t type);
+
+/**
+ * Returns true if a listing has so many elements that its command may be long. A command that
+ * `defers_is_long` then stops before its first element, calls bzs_offload_if_long(), and otherwise lists the
+ * elements again. It cannot decide in the callback, which may run under a lock.
+ */
+static inline bool bzs_elements_are_many(const struct bzs_listing *listing) {
+    return *listing->count >= BZS_WEIGHED_ELEMENTS;
+}
 
 /** Runs HGETALL, SMEMBERS, ZRANGE, LRANGE and similar commands. A NULL `range` selects all elements. */
 void bzs_elements_range(struct bzs_call *call, uint32_t type, const blitzdb_range *range, unsigned shape);

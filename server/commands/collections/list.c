@@ -330,6 +330,7 @@ const struct bzs_command bzs_commands_list[] = {
     {.name = "lrange",
      .handler = run_lrange,
      .is_long = bzs_long_ranks,
+     .defers_is_long = true,
      .arity = 4,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

@@ -204,6 +204,7 @@ const struct bzs_command bzs_commands_set[] = {
     {.name = "smembers",
      .handler = run_smembers,
      .is_long = bzs_long_listing,
+     .defers_is_long = true,
      .arity = 2,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

@@ -153,6 +153,11 @@ static bool is_long(const struct bzs_call *call, unsigned form) {
     if (range->kind == BY_RANK && (range->first < 0) == (range->last < 0) &&
         range->last - range->first < BZS_WEIGHED_LIMIT)
         return false;
+    /* The length is much cheaper to find than the ends of the range. */
+    if (blitzdb_collection_length(call->db, request.key.data, request.key.size, BLITZDB_TYPE_SORTED_SET,
+                                  &count) != BLITZDB_OK ||
+        count < BZS_WEIGHED_ELEMENTS)
+        return false;
     return measure(call, &request, &count) == BLITZDB_OK && bzs_long_range(call, request.key, count);
 }
 
@@ -274,6 +279,7 @@ const struct bzs_command bzs_commands_sorted_range[] = {
     {.name = "zrange",
      .handler = run_zrange,
      .is_long = long_by_options,
+     .defers_is_long = true,
      .arity = -4,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
@@ -299,6 +305,7 @@ const struct bzs_command bzs_commands_sorted_range[] = {
     {.name = "zrevrange",
      .handler = run_zrevrange,
      .is_long = bzs_long_ranks,
+     .defers_is_long = true,
      .arity = -4,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
@@ -311,6 +318,7 @@ const struct bzs_command bzs_commands_sorted_range[] = {
     {.name = "zrangebyscore",
      .handler = run_zrangebyscore,
      .is_long = long_by_score,
+     .defers_is_long = true,
      .arity = -4,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
@@ -325,6 +333,7 @@ const struct bzs_command bzs_commands_sorted_range[] = {
     {.name = "zrevrangebyscore",
      .handler = run_zrevrangebyscore,
      .is_long = long_by_score_reversed,
+     .defers_is_long = true,
      .arity = -4,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
@@ -339,6 +348,7 @@ const struct bzs_command bzs_commands_sorted_range[] = {
     {.name = "zrangebylex",
      .handler = run_zrangebylex,
      .is_long = long_by_bytes,
+     .defers_is_long = true,
      .arity = -4,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
@@ -351,6 +361,7 @@ const struct bzs_command bzs_commands_sorted_range[] = {
     {.name = "zrevrangebylex",
      .handler = run_zrevrangebylex,
      .is_long = long_by_bytes_reversed,
+     .defers_is_long = true,
      .arity = -4,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

@@ -4,6 +4,7 @@
  */
 #include "commands/long.h"
 #include "commands/streams/stream.h"
+#include "session/dispatch/offload.h"
 
 static void run_xlen(struct bzs_call *call) {
     bzs_elements_length(call, BLITZDB_TYPE_STREAM);
@@ -19,6 +20,10 @@ static bool read_span(struct bzs_call *call, bool is_reverse, blitzdb_stream_spa
     return is_valid;
 }
 
+static int show_if_few(void *listing, blitzdb_stream_entry *entry) {
+    return bzs_elements_are_many(listing) ? 1 : bzs_stream_show_entry(listing, entry);
+}
+
 static void show_range(struct bzs_call *call, bool is_reverse) {
     struct bzs_slice key = call->argv[1];
     blitzdb_stream_span span;
@@ -31,9 +36,15 @@ static void show_range(struct bzs_call *call, bool is_reverse) {
                       wants_none && bzs_data_type(call, key) != BLITZDB_TYPE_NONE ? BZS_NULL_IF_NONE
                                                                                   : BZS_RESTARTABLE,
                       &count);
-    bzs_elements_end_read(&listing,
-                          blitzdb_stream_range(call->db, key.data, key.size, &span,
-                                               wants_none ? NULL : bzs_stream_show_entry, &listing, &count));
+    blitzdb_status status = blitzdb_stream_range(call->db, key.data, key.size, &span,
+                                                 wants_none ? NULL : show_if_few, &listing, &count);
+    if (!wants_none && bzs_elements_are_many(&listing)) {
+        if (bzs_offload_if_long(call))
+            return;
+        status = blitzdb_stream_range(call->db, key.data, key.size, &span, bzs_stream_show_entry, &listing,
+                                      &count);
+    }
+    bzs_elements_end_read(&listing, status);
 }
 
 static void run_xrange(struct bzs_call *call) {
@@ -75,6 +86,7 @@ const struct bzs_command bzs_commands_stream_range[] = {
     {.name = "xrange",
      .handler = run_xrange,
      .is_long = is_long,
+     .defers_is_long = true,
      .arity = -4,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
@@ -87,6 +99,7 @@ const struct bzs_command bzs_commands_stream_range[] = {
     {.name = "xrevrange",
      .handler = run_xrevrange,
      .is_long = is_long,
+     .defers_is_long = true,
      .arity = -4,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

@@ -22,7 +22,7 @@ bool bzs_offload(struct bzs_call *call);
 static inline void bzs_offload_or_run(struct bzs_call *call) {
     if (__builtin_expect((call->command->traits & BZS_RUNS_SCRIPT) != 0, 0))
         bzs_execution_dispatch(call);
-    else if (call->command->is_long == NULL || !bzs_offload_if_long(call))
+    else if (call->command->is_long == NULL || call->command->defers_is_long || !bzs_offload_if_long(call))
         call->command->handler(call);
 }
 
