@@ -194,7 +194,8 @@ check_meson() {
     mkdir -p "$scratch/project/subprojects"
     ln -s "$source" "$scratch/project/subprojects/blitzdb"
     cp "$consumer/consumer.c" "$consumer/meson.build" "$scratch/project"
-    CC=$cc quietly meson setup "$scratch/build" "$scratch/project" --buildtype debug --prefix "$prefix"
+    # Without a level of optimization, the library would choose -O3, which takes twice as long to compile.
+    CC=$cc CFLAGS=-O0 quietly meson setup "$scratch/build" "$scratch/project" --buildtype debug --prefix "$prefix"
     quietly meson install -C "$scratch/build"
     run "$prefix/bin/consumer"
 }
