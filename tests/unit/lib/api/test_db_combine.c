@@ -181,16 +181,17 @@ Test(db_combine, subtracts_one_set_from_another) {
 
 enum { NAME_BYTES_MAX = 400 };
 
-/** Makes a name that begins with its number. Some names are integers, and the padded ones may need a blob. */
+/** Some names are integers, some begin with a byte that needs an escape, and the padded ones may need a blob.
+ */
 static size_t padded_name(unsigned number, unsigned padding, char name_out[NAME_BYTES_MAX]) {
-    return (size_t)snprintf(name_out, NAME_BYTES_MAX, "%u%*s", number, number % 3 == 0 ? 0 : (int)padding,
-                            "");
+    return (size_t)snprintf(name_out, NAME_BYTES_MAX, "%s%u%*s", number % 5 == 1 ? "\xC1" : "", number,
+                            number % 3 == 0 ? 0 : (int)padding, "");
 }
 
-static int count_leading_number(void *counts, const blitzdb_element *member) {
+static int count_padded_name(void *counts, const blitzdb_element *member) {
     char name[NAME_BYTES_MAX] = "";
     memcpy(name, member->data, member->size);
-    ((uint8_t *)counts)[strtoul(name, NULL, 10)]++;
+    ((uint8_t *)counts)[strtoul(name + (*name == '\xC1'), NULL, 10)]++;
     return 0;
 }
 
@@ -215,8 +216,7 @@ Test(db_combine, searches_a_much_larger_set_for_each_member) {
                 sizeof options, .kind = subtracts ? BLITZDB_DIFFERENCE : BLITZDB_INTERSECTION};
             uint8_t seen[END] = {0};
 
-            cr_assert_eq(blitzdb_combine(db, 2, keys, &options, count_leading_number, seen, NULL),
-                         BLITZDB_OK);
+            cr_assert_eq(blitzdb_combine(db, 2, keys, &options, count_padded_name, seen, NULL), BLITZDB_OK);
 
             for (unsigned number = 0; number < END; number++)
                 cr_assert_eq(seen[number],
@@ -227,6 +227,9 @@ Test(db_combine, searches_a_much_larger_set_for_each_member) {
         const blitzdb_combine_options limited = {sizeof limited, .kind = BLITZDB_INTERSECTION, .limit = 40};
         cr_assert_eq(blitzdb_combine(db, 2, keys, &limited, NULL, NULL, &outcome), BLITZDB_OK);
         cr_assert_eq(outcome.length, 40);
+        const blitzdb_key with_absent[] = {keys[0], keys[1], {"absent", 6, 0}};
+        cr_assert_eq(blitzdb_combine(db, 3, with_absent, &limited, NULL, NULL, &outcome), BLITZDB_OK);
+        cr_assert_eq(outcome.length, 0);
     }
     cr_assert_eq(comparisons, 0);
 }

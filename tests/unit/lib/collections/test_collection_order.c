@@ -1,4 +1,6 @@
 /* The order of elements: insertion order of compact hashes and sets, and ranges by name in sorted sets. */
+#include <math.h>
+
 #include "collection_fixture.h"
 
 TestSuite(order, .init = fixture_open, .fini = fixture_close, .timeout = 120);
@@ -239,4 +241,33 @@ Test(order, a_large_element_reuses_the_block_of_a_removed_one) {
 
     cr_assert(size == SIZE - 100001 && memcmp(bytes, copy, size) == 0);
     OK(blitzdb_del(db, T("l")));
+}
+
+/* The ends of these ranges are found without a search, or lie next to such an end. */
+Test(order, counts_score_ranges_at_the_first_member_and_at_infinity) {
+    static const double scores[] = {5, 5, 7, HUGE_VAL};
+    static const struct {
+        double min, max;
+        uint32_t flags;
+        uint64_t count;
+    } cases[] = {{-HUGE_VAL, 4, 0, 0},
+                 {-HUGE_VAL, 5, 0, 2},
+                 {0, 5, BLITZDB_RANGE_WITHOUT_MAX, 0},
+                 {5, HUGE_VAL, 0, 4},
+                 {5, HUGE_VAL, BLITZDB_RANGE_WITHOUT_MIN, 2},
+                 {5, HUGE_VAL, BLITZDB_RANGE_WITHOUT_MAX, 3},
+                 {HUGE_VAL, HUGE_VAL, 0, 1},
+                 {HUGE_VAL, HUGE_VAL, BLITZDB_RANGE_WITHOUT_MIN, 0}};
+    for (size_t i = 0; i < sizeof scores / sizeof *scores; i++)
+        OK(blitzdb_sorted_set_add(db, T("key"), &i, sizeof i, scores[i]));
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        const blitzdb_range range = {.struct_size = sizeof range,
+                                     .kind = BLITZDB_RANGE_SCORE,
+                                     .flags = cases[i].flags,
+                                     .min_score = cases[i].min,
+                                     .max_score = cases[i].max};
+        uint64_t count;
+        OK(blitzdb_collection_range(db, T("key"), BLITZDB_TYPE_SORTED_SET, &range, NULL, NULL, &count));
+        cr_assert_eq(count, cases[i].count, "case %zu", i);
+    }
 }

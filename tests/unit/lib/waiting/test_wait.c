@@ -183,6 +183,12 @@ Test(wait, does_not_wait_in_a_section_or_transaction) {
     cr_assert_eq(pop_list(&caller), BLITZDB_OK);
     blitzdb_txn_abort(txn);
     cr_assert_str_eq(caller.seen, "xy");
+
+    /* A key that the transaction has not named is an error, and does not count as empty. */
+    cr_assert_eq(blitzdb_txn_begin(db, keys, 1, &txn), BLITZDB_OK);
+    cr_assert_eq(blitzdb_txn_handle(txn, 0, &caller.db), BLITZDB_OK);
+    cr_assert_eq(pop_list(&caller), BLITZDB_INVALID);
+    blitzdb_txn_abort(txn);
 }
 
 /* A batch pops at its commit, and says why it cannot read. */

@@ -93,10 +93,10 @@ Test(floating, strict_and_lenient) {
         const char *text;
         bool is_score, is_end;
     } cases[] = {
-        {"1.", true, true},    {"-.5", true, true}, {"+Infinity", true, true}, {"0x10", true, true},
-        {"", false, true},     {" 1", false, true}, {"1e400", false, true},    {"1e-400", false, true},
-        {"1 ", false, false},  {"-", false, false}, {".", false, false},       {"1.2.3", false, false},
-        {"nan", false, false},
+        {"1.", true, true},    {"-.5", true, true},    {"+Infinity", true, true}, {"0x10", true, true},
+        {"", false, true},     {" 1", false, true},    {"1e400", false, true},    {"1e-400", false, true},
+        {"1 ", false, false},  {"-", false, false},    {".", false, false},       {"1.2.3", false, false},
+        {"nan", false, false}, {"xinf", false, false}, {"-infx", false, false},
     };
     static const char too_long[8192] = "1";
     double number = 0;
@@ -105,6 +105,8 @@ Test(floating, strict_and_lenient) {
         cr_assert_eq(bzs_parse_double(text, &number), cases[i].is_score, "%s", text.data);
         cr_assert_eq(bzs_parse_double_leniently(text, &number), cases[i].is_end, "%s", text.data);
     }
+    cr_assert(bzs_parse_double_leniently(slice_of("-inf"), &number) && number == -HUGE_VAL);
+    cr_assert(bzs_parse_double_leniently(slice_of("+inf"), &number) && number == HUGE_VAL);
     cr_assert_not(bzs_parse_double((struct bzs_slice){"1\0", 2}, &number));
     cr_assert_not(bzs_parse_double_leniently((struct bzs_slice){too_long, sizeof(too_long)}, &number));
 }
