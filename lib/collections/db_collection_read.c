@@ -242,6 +242,19 @@ static uint64_t rank_of_turn(const struct draw *draw, uint64_t turn) {
     return turn;
 }
 
+enum { SHUFFLED_MAX = UINT8_MAX + 1 };
+
+/**
+ * Works like rank_of_turn() for a short sequence without repetition, with one step of a Fisher-Yates shuffle.
+ * The rank at position i is `moved[i] ^ i`, so a zeroed array is the identity.
+ */
+static uint64_t shuffle_step(const struct draw *draw, uint64_t turn, uint8_t moved[SHUFFLED_MAX]) {
+    const uint64_t chosen = turn + ((dice(draw, 0, turn) >> 16) * (draw->length - turn) >> 48);
+    const uint64_t rank = moved[chosen] ^ chosen;
+    moved[chosen] = (uint8_t)(moved[turn] ^ turn ^ chosen);
+    return rank;
+}
+
 /**
  * Restricts a draw to the `count` elements that have not expired. If memory runs out, the draw stays
  * unrestricted, which is correct but slower.
@@ -261,9 +274,13 @@ static void list_live_ranks(struct draw *draw, const struct bzd_reading *reading
 
 static void show_draw(const struct bzd_reading *reading, const struct draw *draw, uint64_t count,
                       blitzdb_element_fn see, void *user) {
+    const bool shuffles = !draw->repeats && draw->length <= SHUFFLED_MAX;
+    uint8_t moved[SHUFFLED_MAX];
+    if (shuffles)
+        memset(moved, 0, sizeof moved);
     for (uint64_t turn = 0; count > 0; turn++) {
         struct bzd_decoded decoded;
-        const uint64_t rank = rank_of_turn(draw, turn);
+        const uint64_t rank = shuffles ? shuffle_step(draw, turn, moved) : rank_of_turn(draw, turn);
         bzd_value_at(&reading->value, draw->live_ranks != NULL ? draw->live_ranks[rank] : rank, &decoded);
         if (!bzd_is_past(decoded.element.expire_at_ms, reading->now_ms))
             count = see(user, &decoded.element) == 0 ? count - 1 : 0;

@@ -171,22 +171,27 @@ Test(calls, a_walk_shows_what_stays_once) {
 }
 
 /*
- * Four of five elements are drawn a thousand times. No draw repeats one, and each count is within eight
- * deviations of 800.
+ * Four fifths of the elements are drawn a thousand times. No draw repeats an element, and each count is
+ * within eight deviations of 800. Up to 256 elements are shuffled, and more go through a permutation.
  */
 Test(calls, a_sample_is_fair) {
-    unsigned sums[5] = {0};
-    fill("s", SET, 0, 5, 0);
-    for (unsigned draw = 0; draw < 1000; draw++) {
-        unsigned counts[5] = {0};
-        OK(blitzdb_collection_sample(db, T("s"), SET, 4, tally, counts, NULL));
-        for (unsigned i = 0; i < 5; i++)
-            sums[i] += counts[i] == 1;
-    }
+    enum { LENGTH_MAX = 260 };
+    static const unsigned lengths[] = {5, 256, LENGTH_MAX};
+    for (const unsigned *length = lengths; length < lengths + sizeof lengths / sizeof *lengths; length++) {
+        const unsigned wanted = *length * 4 / 5;
+        unsigned sums[LENGTH_MAX] = {0}, total = 0;
+        fill("s", SET, 0, *length, 0);
+        for (unsigned draw = 0; draw < 1000; draw++) {
+            unsigned counts[LENGTH_MAX] = {0};
+            OK(blitzdb_collection_sample(db, T("s"), SET, wanted, tally, counts, NULL));
+            for (unsigned i = 0; i < *length; i++)
+                sums[i] += counts[i] == 1;
+        }
 
-    cr_assert_eq(sums[0] + sums[1] + sums[2] + sums[3] + sums[4], 4000);
-    for (unsigned i = 0; i < 5; i++)
-        cr_assert(sums[i] > 700 && sums[i] < 900, "%u", sums[i]);
+        for (unsigned i = 0; i < *length; total += sums[i++])
+            cr_assert(sums[i] > 700 && sums[i] < 900, "%u of %u elements: %u", i, *length, sums[i]);
+        cr_assert_eq(total, 1000 * wanted);
+    }
 }
 
 /* Drawing again until a live field comes up would take ten billion draws. */
