@@ -17,7 +17,7 @@ static bool is_integer(struct bzs_call *call, struct bzs_slice key) {
 /** The properties of a collection by which Redis chooses its encoding. */
 struct value_stats {
     int64_t size_max; /**< the size of the largest field, value or member */
-    int64_t bytes;    /**< the approximate size of a list as one listpack */
+    int64_t room;     /**< the bytes that a list may still add before it is too large for one listpack */
     bool has_expiry;
 };
 
@@ -33,23 +33,23 @@ static int note_list_element(void *user, const blitzdb_element *element) {
     struct value_stats *value_stats = user;
     int64_t size = (int64_t)element->size, number;
     bool is_text = !bzs_parse_integer((struct bzs_slice){element->data, element->size}, &number);
-    value_stats->bytes += is_text ? size + (size < 64 ? 2 : 3) : 2 + (size - 1) / 2;
-    return 0;
+    value_stats->room -= is_text ? size + (size < 64 ? 2 : 3) : 2 + (size - 1) / 2;
+    return value_stats->room <= 0;
 }
 
 /**
- * Passes all elements to `note`, which fills in `stats_out`. Returns false if there are more than
+ * Passes all elements to `note`, which updates `stats`. Returns false if there are more than
  * `length_max` elements, or if they cannot be read.
  */
 static bool look(struct bzs_call *call, struct bzs_slice key, int64_t length, int64_t length_max,
-                 blitzdb_element_fn note, struct value_stats *stats_out) {
-    *stats_out = (struct value_stats){0};
+                 blitzdb_element_fn note, struct value_stats *stats) {
     return length <= length_max && blitzdb_collection_range(call->db, key.data, key.size, BLITZDB_TYPE_NONE,
-                                                            NULL, note, stats_out, NULL) == BLITZDB_OK;
+                                                            NULL, note, stats, NULL) == BLITZDB_OK;
 }
 
 static bool is_packed(struct bzs_call *call, struct bzs_slice key, int64_t length,
                       const struct bzs_packed_limit *limit, struct value_stats *stats_out) {
+    *stats_out = (struct value_stats){0};
     return look(call, key, length, limit->length_max, note_element, stats_out) &&
            stats_out->size_max <= limit->size_max;
 }
@@ -57,9 +57,9 @@ static bool is_packed(struct bzs_call *call, struct bzs_slice key, int64_t lengt
 static bool is_packed_list(struct bzs_call *call, struct bzs_slice key, int64_t length) {
     int64_t limit = call->server->config->list_packed_max;
     int64_t bytes_max = limit >= 0 ? 8192 : 2048 << (limit < -5 ? 5 : -limit);
-    struct value_stats value_stats;
+    struct value_stats value_stats = {.room = bytes_max};
     return look(call, key, length, limit >= 0 ? limit : bytes_max / 2, note_list_element, &value_stats) &&
-           value_stats.bytes < bytes_max;
+           value_stats.room > 0;
 }
 
 static int find_text(void *has_text, const blitzdb_element *element) {
