@@ -8,7 +8,7 @@
  * Each function lists its statuses. These are the ones that many functions share:
  * - ::BLITZDB_INVALID: a pointer is NULL, an option is out of range, or the handle of a section, a
  *   transaction or a batch cannot take the call. In the last case blitzdb_handle_error() says why.
- * - ::BLITZDB_TOO_LARGE: a key or a value is larger than 512 MiB.
+ * - ::BLITZDB_TOO_LARGE: a key or a value is larger than 512 MiB, or a call would exceed its `work_max`.
  * - ::BLITZDB_FORKED: the handle belongs to the parent process. Open the database again.
  * - ::BLITZDB_NO_MEMORY: the system refused memory, or a descriptor for a log file. Try again later.
  * - ::BLITZDB_MEMORY_LIMIT: delete something, allow eviction or raise the limit.

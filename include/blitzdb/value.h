@@ -211,7 +211,7 @@ typedef struct blitzdb_combine_options {
     uint64_t limit;        /**< the maximum size of an intersection or difference; default: no limit */
     /** the key that receives the result, as for blitzdb_derive(); default: none */
     const blitzdb_key *target;
-    /** about the most members that the call may visit; default: no limit. Since 0.1.2 */
+    /** an approximate limit on the members that the call visits; default: no limit. Since 0.1.2 */
     uint64_t work_max;
     /**
      * NULL, or an array that receives the ::blitzdb_type of each source, up to the first one of a wrong type.
@@ -227,8 +227,10 @@ typedef struct blitzdb_combine_options {
  * @brief Returns or stores the union, intersection or difference of sets or sorted sets.
  *
  * A call that would exceed `work_max` returns ::BLITZDB_TOO_LARGE before it lists or changes anything. An
- * event loop can then repeat it on another thread. Every 8 KiB of a source count as one more member. A call
- * that only counts up to a `limit` succeeds on sources of any size if it finds enough members early.
+ * event loop can then repeat it on another thread. The estimate follows from the sizes of the sources, even
+ * if the target could be changed in place, and every 8 KiB count as one more member. An intersection or
+ * difference that only counts up to a `limit` succeeds on sources of any size if it reaches that limit within
+ * half of `work_max`. In a batch, the commit returns the error.
  *
  * @param[in] db any handle of the database.
  * @param[in] count,sources the keys of the sources; at least one.

@@ -58,7 +58,8 @@ static blitzdb_status take_from_first(struct bzd_operation *operation, blitzdb *
     struct pop_call *pop = (struct pop_call *)operation;
     blitzdb_status status = BLITZDB_TIMED_OUT;
     for (size_t i = 0; i < operation->key_count && status == BLITZDB_TIMED_OUT; i++) {
-        /* Most queues of a worker are usually absent, and a read finds that out much faster than a write. */
+        /* Most of a consumer's queues are usually absent, and a read finds that out much faster than a write.
+         */
         if (blitzdb_exists(db, pop->keys[i].data, pop->keys[i].size) != BLITZDB_NOT_FOUND)
             status = take(pop, db, pop->keys[i], i);
     }

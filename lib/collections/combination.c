@@ -8,7 +8,8 @@
 #include "types/type_sorted_set.h"
 #include "types/value_replay.h"
 
-enum { ENOUGH = 1 }; /* ends an iteration early; it is not a status */
+enum { ENOUGH = 1 };              /* ends an iteration early; it is not a status */
+enum { BYTES_PER_MEMBER = 8192 }; /* These bytes count as one more member for `work_max`. */
 
 /** Returns false if the caller wants only the number of members. */
 static bool wants_members(const struct bzd_combination *job) {
@@ -72,7 +73,8 @@ static bool belongs_to_result(const struct bzd_combination *job, blitzdb_element
 /** Adds a member of the first source to the result if it belongs there. */
 static int sift(void *user, const blitzdb_element *element) {
     struct bzd_combination *job = user;
-    if (job->visits_max != 0 && job->visits++ >= job->visits_max)
+    job->visits += 1 + element->size / BYTES_PER_MEMBER;
+    if (job->visits_max != 0 && job->visits > job->visits_max)
         return BLITZDB_TOO_LARGE;
     blitzdb_element member = {
         .data = element->data, .size = element->size, .score = or_zero(score_in(job, job->sources, element))};
@@ -158,8 +160,8 @@ static bool compares_items(const struct bzd_combination *job) {
 }
 
 /**
- * Returns true if the job should compare its first two sets page by
- * page. That is cheaper than looking up each member of the first set, unless the second set is much larger.
+ * Returns true if the job should compare its first two sets page by page. That is cheaper than looking up
+ * each member of the first set, unless the second set is much larger.
  */
 static bool goes_by_pages(const struct bzd_combination *job) {
     enum { READS_FOR_SEARCH = 8 };
@@ -466,7 +468,6 @@ static int compute(struct bzd_combination *job) {
 
 /** Estimates the number of members that computing the whole result visits. Long members count as several. */
 static uint64_t estimate_work(const struct bzd_combination *job) {
-    enum { BYTES_PER_MEMBER = 8192 };
     uint64_t all = 0, first = 0;
     for (size_t i = job->count; i-- > 0; all += first)
         first = bzd_value_count(job->sources[i].value) +
@@ -477,7 +478,7 @@ static uint64_t estimate_work(const struct bzd_combination *job) {
 
 /**
  * Handles sources that are too large for `work_max`. A count can still reach its limit early, so this looks
- * up members until it has used half of `work_max`. The rest would cost more than it helps, because the caller
+ * up members until it has used half of `work_max`. It stops there because the caller
  * repeats the whole work after a failure.
  */
 static int try_to_reach_limit(struct bzd_combination *job) {

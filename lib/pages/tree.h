@@ -60,8 +60,9 @@ bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms);
 int bzd_tree_compare(const struct bzd_tree *tree, const struct bzd_tree *other, bool wants_common,
                      int (*see)(void *user, struct bzd_slice item), void *user);
 /**
- * Works like bzd_tree_compare(), but searches `other` for each item of `tree`, which may be any compact tree.
- * The searches run in batches, so that their cache misses overlap.
+ * Works like bzd_tree_compare(), but searches `other` for each item of `tree`. The same conditions apply,
+ * except that `tree` may also be compact with several pages. The searches run in batches, so that their cache
+ * misses overlap.
  */
 int bzd_tree_search_all(const struct bzd_tree *tree, const struct bzd_tree *other, bool wants_common,
                         int (*see)(void *user, struct bzd_slice item), void *user);

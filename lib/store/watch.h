@@ -76,7 +76,7 @@ blitzdb_status bzd_watchers_add(struct bzd_watchers **watchers, const blitzdb_en
 void bzd_watchers_remove(struct bzd_watchers **watchers, const blitzdb_env *env, struct bzd_watch *watch);
 /** Marks the watches of a key to which an entry was put. */
 void bzd_watchers_note_put(struct bzd_watchers *watchers, uint64_t hash);
-/** Marks all watches that a removal marks. */
+/** Marks the watches of all wait queues, and those of transactions on keys that existed. */
 void bzd_watchers_note_flush(struct bzd_watchers *watchers);
 /** Marks all watches of keys in two keyspaces, whose contents are exchanged. */
 void bzd_watchers_note_exchange(struct bzd_watchers *watchers, unsigned first, unsigned second);

@@ -276,7 +276,8 @@ struct bzs_command {
     /**
      * The handler calls `is_long` itself, and only if it finds many elements
      * (commands/collections/elements.h). That saves a lookup in most calls. A script still calls `is_long` in
-     * advance.
+     * advance. Commands on hashes do not defer it, because counting a hash's unexpired fields can itself be
+     * long.
      */
     bool defers_is_long;
     /**

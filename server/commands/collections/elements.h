@@ -54,12 +54,12 @@ void bzs_elements_end_read(struct bzs_listing *listing, blitzdb_status status);
 void bzs_elements_length(struct bzs_call *call, uint32_t type);
 
 /**
- * Returns true if a listing has so many elements that its command may be long. A command that
- * `defers_is_long` then stops before its first element, calls bzs_offload_if_long(), and otherwise lists the
- * elements again. It cannot decide in the callback, which may run under a lock.
+ * Returns true if a command that `defers_is_long` has found so many elements that it may be long. It then
+ * stops before its first element, calls bzs_offload_if_long(), and otherwise lists the elements again. It
+ * cannot decide in the callback, which may run under a lock.
  */
 static inline bool bzs_elements_are_many(const struct bzs_listing *listing) {
-    return *listing->count >= BZS_WEIGHED_ELEMENTS;
+    return *listing->count >= BZS_WEIGHED_ELEMENTS && listing->call->command->defers_is_long;
 }
 
 /** Runs HGETALL, SMEMBERS, ZRANGE, LRANGE and similar commands. A NULL `range` selects all elements. */

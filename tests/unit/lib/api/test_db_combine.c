@@ -356,6 +356,9 @@ Test(db_combine, counts_a_long_member_as_more_work) {
 
     cr_assert_eq(combine_within(100, BLITZDB_UNION, 0, 0, false), BLITZDB_TOO_LARGE);
     cr_assert_eq(combine_within(150, BLITZDB_UNION, 0, 0, false), BLITZDB_OK);
+
+    cr_assert_eq(blitzdb_set_add(db, &(unsigned){2}, sizeof(unsigned), member, sizeof member), BLITZDB_OK);
+    cr_assert_eq(combine_within(150, BLITZDB_INTERSECTION, 0, 1, false), BLITZDB_TOO_LARGE);
 }
 
 /* The sources 1 and 3 share half of their members, and the sources 3 and 5 share none. */

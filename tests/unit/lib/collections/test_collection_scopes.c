@@ -208,8 +208,8 @@ Test(scopes, a_frozen_value_has_a_life_of_its_own) {
 
 static const char *combined(uint32_t kind, uint32_t aggregate) {
     const double weights[] = {2, 10};
-    const blitzdb_combine_options options = {sizeof options, kind, SORTED,  aggregate, 0,
-                                             weights,        0,    &keys[2]};
+    const blitzdb_combine_options options = {sizeof options,    kind, SORTED, aggregate, .weights = weights,
+                                             .target = &keys[2]};
     OK(blitzdb_combine(db, 2, keys, &options, NULL, NULL, NULL));
     return all(db, "c");
 }
