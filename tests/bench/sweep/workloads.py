@@ -165,7 +165,6 @@ def sets() -> Iterator[Workload]:
     yield row("sintercard-limit", lambda s: "SINTERCARD 2 set other LIMIT 10", size=20000)
     yield Workload("set", "sinter-with-large", lambda s: "SINTER few set", 20000, "members",
                    chain(fill, lambda size: in_chunks("SADD few", lambda n: f"member:{200 * n}")(200)), pipeline=4)
-    yield row("sinterstore", lambda s: "SINTERSTORE result set other", size=5)
     yield Workload("set", "integers", lambda s: [f"SADD ids {s.beyond}", f"SREM ids {s.number}"], 40, "members",
                    in_chunks("SADD ids", str))
     row = partial(Workload, "set", size=40, unit="members", pipeline=4,
