@@ -1,7 +1,6 @@
 'use strict';
 /** JSON documents, whose parts are read and changed by path. json.d.ts says what each method does. */
 
-const { randomUUID } = require('node:crypto');
 const koffi = require('koffi');
 const { Structure, address, structures } = require('./library.cjs');
 
@@ -10,55 +9,29 @@ const JSON_OPERATIONS = { lengths: 1, children: 2, texts: 4, find: 6, set: 16, m
   increment: 21, multiply: 22, concat: 23, append: 24, insert: 25, pop: 26, trim: 27 };
 const KINDS = ['null', 'boolean', 'integer', 'integer', 'number', 'string', 'array', 'object']; // by blitzdb_json_kind
 
-// Node 18 and 20 lack JSON.rawJSON(), so a BigInt passes through JSON as a string with a prefix that no data has.
-const BIGINT_PREFIX = randomUUID();
-const QUOTED_BIGINT = new RegExp(`"${BIGINT_PREFIX}(-?\\d+)"`, 'g');
-const QUOTE_OR_NUMBER = /"|-?\d[\d.eE+-]*/g;
-
 const fits64Bits = (integer) => integer >= -(2n ** 63n) && integer < 2n ** 64n;
 
-/** Quotes a large integer, and refuses the numbers that would be rounded or turned into null. */
+/** Writes a large integer exactly, and refuses the numbers that would be rounded or turned into null. */
 function replacer(name, value) {
   if (typeof value === 'number' && !Number.isFinite(value)) throw new RangeError(`JSON has no number ${value}`);
   // JSON.stringify() pads 17 digits with zeros, which the library would store as a different integer.
-  if (Number.isInteger(value) && !Number.isSafeInteger(value) && fits64Bits(value)) return BIGINT_PREFIX + BigInt(value);
+  if (Number.isInteger(value) && !Number.isSafeInteger(value) && fits64Bits(value)) return JSON.rawJSON(BigInt(value));
   if (typeof value !== 'bigint') return ArrayBuffer.isView(value) ? Array.from(value) : value;
   if (!fits64Bits(value)) throw new RangeError(`${value} does not fit in 64 bits`);
-  return BIGINT_PREFIX + value;
+  return JSON.rawJSON(value);
 }
 
 function encode(value) {
   const text = JSON.stringify(value, replacer);
   if (text === undefined) throw new TypeError(`JSON has no value for ${typeof value}`);
-  return text.replace(QUOTED_BIGINT, '$1');
-}
-
-/** Returns the index after the string whose contents begin at `at`. A regular expression would overflow the stack. */
-function endOfString(text, at) {
-  while (at < text.length && text[at] !== '"') at += text[at] === '\\' ? 2 : 1;
-  return at + 1;
-}
-
-/** Turns every integer outside the safe range into a string with the prefix. */
-function quoteLargeIntegers(text) {
-  const tokens = new RegExp(QUOTE_OR_NUMBER);
-  let [quoted, copied] = ['', 0];
-  for (let match; (match = tokens.exec(text)) !== null;) {
-    const [token] = match;
-    if (token === '"') tokens.lastIndex = endOfString(text, tokens.lastIndex);
-    else if (/^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token))) {
-      quoted += `${text.slice(copied, match.index)}"${BIGINT_PREFIX}${token}"`;
-      copied = tokens.lastIndex;
-    }
-  }
-  return quoted + text.slice(copied);
+  return text;
 }
 
 /** Works like JSON.parse(), but returns a BigInt for an integer outside the safe range. */
 function parse(text) {
   if (!/(?:^|[[,:])-?\d{16}/.test(text)) return JSON.parse(text);
-  return JSON.parse(quoteLargeIntegers(text), (name, value) =>
-    (typeof value === 'string' && value.startsWith(BIGINT_PREFIX) ? BigInt(value.slice(BIGINT_PREFIX.length)) : value));
+  return JSON.parse(text, (name, value, { source }) =>
+    (typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? BigInt(source) : value));
 }
 
 /** Returns the packed values; see blitzdb_pack_json_value(). */

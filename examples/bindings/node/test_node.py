@@ -50,7 +50,7 @@ def main(folder):
         return 77
     folder = Path(folder).resolve()
     prepare(folder)
-    types = "--noEmit --strict --target es2022 --module node16 --lib es2022,esnext.disposable".split()
+    types = "--noEmit --strict --target esnext --module nodenext --lib esnext".split()
     run(folder, "node", "node_modules/typescript/bin/tsc", *types, "test_types.ts")
     for name in ("blitzdb", "read_view"):
         run(folder, "node", "--expose-gc", f"test_{name}.mjs")

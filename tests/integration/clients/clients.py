@@ -175,12 +175,6 @@ def redigo(server, _):
     expect("redis_up 1" in text and 'redis_key_value{db="db0",key="key"} 42' in text, "it has read the key")
 
 
-def node_packages():
-    """The newest versions of the clients that run on this node: Debian 12 has node 18, the newest need 20."""
-    major = int(run("node", "--version").strip().lstrip("v").split(".")[0])
-    return ["ioredis@6", "redis@6"] if major >= 20 else ["ioredis@5", "redis@5"]
-
-
 def install_node_clients(folder):
     need("npm")
     modules = os.path.join(folder, "node_modules")
@@ -188,8 +182,7 @@ def install_node_clients(folder):
     with open(os.path.join(folder, "lock"), "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # two tests may come at once
         if not os.path.isdir(os.path.join(modules, "ioredis")) or not os.path.isdir(os.path.join(modules, "redis")):
-            packages = node_packages()
-            run("npm", "install", "--no-audit", "--no-fund", "--prefix", folder, *packages)
+            run("npm", "install", "--no-audit", "--no-fund", "--prefix", folder, "ioredis@6", "redis@6")
 
 
 def node_client(server, options, package):

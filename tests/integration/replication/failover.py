@@ -32,7 +32,6 @@ from server_process import TIMEOUT_S  # noqa: E402
 from wire import expect  # noqa: E402
 
 SETTINGS = ("--protected-mode", "no", "--group-secret", "known-to-the-members-only")
-SETTINGS += ("--user", "strict on nopass ~* +@all -readonly")  # see failover_client.mjs
 
 
 class Trial:

@@ -1,21 +1,17 @@
 // A cluster client for failover.py: node failover_client.mjs ioredis|node-redis HOST:PORT...
 // Each line of the input is a command in JSON, and is answered by a line [outcome, reply].
-import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 
 const [name, ...addresses] = process.argv.slice(2);
 const nodes = addresses.map((address) => address.split(':')).map(([host, port]) => ({ host, port: Number(port) }));
 const timeouts = { connectTimeout: 500, socketTimeout: 500 };
-// For both clients, version 5 is the last one that supports node 18.
-const isOld = (client) => createRequire(import.meta.url)(`${client}/package.json`).version.startsWith('5.');
 
 async function ioredis() {
   const { default: Redis } = await import('ioredis');
   const cluster = new Redis.Cluster(nodes, {
     retryDelayOnFailover: 0, // Otherwise it resends the commands in flight when a connection breaks.
     slotsRefreshTimeout: 500,
-    // Without a leader, version 5 reads from a follower on its own accord, unless it is denied READONLY.
-    redisOptions: { ...timeouts, ...(isOld('ioredis') && { username: 'strict', password: 'any' }) },
+    redisOptions: timeouts,
   });
   cluster.on('error', () => {});
   return [([command, ...rest]) => cluster[command.toLowerCase()](...rest), Redis.ReplyError];
@@ -30,8 +26,8 @@ async function nodeRedis() {
   });
   await cluster.on('error', () => {}).connect();
   // node-redis stays with a partitioned member as long as that member replies at all, so its user has to
-  // reconnect. Version 5 also stays with a dead member.
-  const isStuck = (error) => isOld('redis') || error.message.startsWith('CLUSTERDOWN');
+  // reconnect.
+  const isStuck = (error) => error.message.startsWith('CLUSTERDOWN');
   let refusals = 0;
   async function call(words) {
     if (refusals === 20) {
