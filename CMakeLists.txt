@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.21...3.25)
+cmake_minimum_required(VERSION 4.4)
 
 project(
     blitzdb
@@ -23,9 +23,16 @@ option(BLITZDB_INSTALL "Install library, headers, server and tools" ${stands_alo
 option(BLITZDB_CHECK_INVARIANTS "Check whole structures at every step (slow)" OFF)
 mark_as_advanced(BLITZDB_CHECK_INVARIANTS)
 
-# One language for all of the tree: C11 without the compiler's extensions. Everything is position independent,
-# because the objects of the library go into the shared and the static one alike.
-set(CMAKE_C_STANDARD 11)
+set(oldest_compiler_GNU 16)
+set(oldest_compiler_Clang 22)
+if(CMAKE_C_COMPILER_VERSION VERSION_LESS "${oldest_compiler_${CMAKE_C_COMPILER_ID}}")
+    message(FATAL_ERROR "BlitzDB needs GCC ${oldest_compiler_GNU} or Clang ${oldest_compiler_Clang}, but ${CMAKE_C_COMPILER} "
+                        "has version ${CMAKE_C_COMPILER_VERSION}. Name a newer compiler in CC, and use a new build folder.")
+endif()
+
+# The sources are C23 without the compiler's extensions, while the public headers also work in C11 and C++11. Everything
+# is position independent, because the objects of the library go into the shared and the static one alike.
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
@@ -51,7 +58,7 @@ find_package(Threads REQUIRED)
 # (as errors only where a preset says so). A project around BlitzDB that makes errors of warnings chose its own.
 add_library(blitzdb_warnings INTERFACE)
 target_compile_definitions(blitzdb_warnings INTERFACE _GNU_SOURCE)
-# The loop optimizer of gcc 12 may compute an address from a base of 0. A later pass takes that for the dereference of a
+# The loop optimizer of gcc may compute an address from a base of 0. A later pass takes that for the dereference of a
 # null pointer, concludes that the function has no effect, and removes its calls. This option turns that conclusion off.
 target_compile_options(
     blitzdb_warnings INTERFACE $<$<AND:$<COMPILE_LANG_AND_ID:C,GNU>,$<NOT:$<CONFIG:Debug>>>:-fno-delete-null-pointer-checks>)

@@ -3,7 +3,7 @@
 #
 #     sh examples/quickstart.sh
 #
-# It is written for Debian 12 and later. It says which packages are missing and installs them, as root or with sudo,
+# It is written for Debian 12 and later, with GCC 16 and CMake 4.4. It installs missing packages, as root or with sudo,
 # without changing the sources of apt. Without root it builds what it can, and says what is missing. Everything but
 # the build is done in a temporary directory that is removed at the end. The exit status is 0 only if every reply
 # was the expected one.
@@ -77,7 +77,7 @@ run_cmake() {
 build() {
     for package in $missing; do
         case $package in
-        gcc | libc6-dev | make | cmake) fail "nothing can be built without $package. As root, install: $missing" ;;
+        libc6-dev | make) fail "nothing can be built without $package. As root, install: $missing" ;;
         esac
     done
     pkg-config --exists libsodium 2>/dev/null && has_server=ON || has_server=OFF
@@ -253,6 +253,7 @@ stop_server() {
 # ---- The run ----
 
 heading "1. What is needed"
+require_toolchain || fail "nothing can be built"
 install_needed
 
 heading "2. Build (cmake --preset release)"

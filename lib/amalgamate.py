@@ -63,6 +63,9 @@ SOURCE_HEAD = """\
  *
 {license}
  */
+#if __STDC_VERSION__ < 202311L
+#error "blitzdb.c is written in C23. Compile it with GCC 16, or with Clang 22 and -std=c23."
+#endif
 #if !defined(_GNU_SOURCE)
 #define _GNU_SOURCE /* the names of POSIX and Linux, which strict C hides */
 #endif
@@ -70,7 +73,7 @@ SOURCE_HEAD = """\
 #define NDEBUG
 #endif
 #if defined(__GNUC__) && !defined(__clang__)
-/* Otherwise gcc 12 mistakes an address in some optimized loops for a null pointer, and removes needed calls. */
+/* Otherwise gcc may mistake an address in some optimized loops for a null pointer, and remove needed calls. */
 #pragma GCC optimize("no-delete-null-pointer-checks")
 #endif
 

@@ -61,23 +61,16 @@ set(unwound
 
 include(CheckCCompilerFlag)
 include(CheckLinkerFlag)
-check_c_compiler_flag(-Oz BLITZDB_HAS_OZ)
-set(smallest -Os)
-if(BLITZDB_HAS_OZ)
-    set(smallest -Oz)
-endif()
+set(smallest -Oz)
 set(no_tables -fno-asynchronous-unwind-tables -fno-unwind-tables -g1)
 set(folding_linker lld)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
-    list(APPEND smallest -fconserve-stack -fno-caller-saves -fno-inline-functions-called-once -fno-move-loop-invariants
-         -fno-reorder-blocks -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-sra -fno-ipa-sra -fno-thread-jumps
-         -fno-tree-pre -fno-code-hoisting -fno-partial-inlining -fno-shrink-wrap -fno-tree-reassoc -fno-tree-slsr
-         -fno-semantic-interposition -fno-guess-branch-probability -fno-schedule-insns2 -fno-expensive-optimizations
-         -fno-ira-hoist-pressure -fno-tree-forwprop -fno-forward-propagate -fno-jump-tables -fno-tree-ch
-         -fno-cse-follow-jumps)
-    if(BLITZDB_HAS_OZ) # Older versions lack these options.
-        list(APPEND smallest -fno-ipa-modref --param=uninlined-function-insns=1)
-    endif()
+    list(APPEND smallest -fno-caller-saves -fno-move-loop-invariants
+         -fno-reorder-blocks -fno-tree-dominator-opts -fno-ipa-sra -fno-thread-jumps
+         -fno-tree-pre -fno-partial-inlining -fno-shrink-wrap -fno-tree-slsr
+         -fno-semantic-interposition -fno-schedule-insns2
+         -fno-ira-hoist-pressure -fno-forward-propagate -fno-jump-tables -fno-tree-ch
+         -fno-cse-follow-jumps -fno-ipa-modref --param=uninlined-function-insns=1)
     check_c_compiler_flag(-malign-data=abi BLITZDB_HAS_ALIGN_DATA) # On x86, gcc otherwise pads tables to 32 bytes.
     if(BLITZDB_HAS_ALIGN_DATA)
         list(APPEND smallest -malign-data=abi)
@@ -161,7 +154,8 @@ function(blitzdb_compile_small library)
     target_include_directories(${library} PRIVATE $<TARGET_PROPERTY:blitzdb_internal,INCLUDE_DIRECTORIES>)
     target_compile_definitions(${library} PRIVATE $<TARGET_PROPERTY:blitzdb_internal,COMPILE_DEFINITIONS>)
     target_compile_options(${library} PRIVATE $<TARGET_PROPERTY:blitzdb_internal,COMPILE_OPTIONS>)
-    target_link_options(${library} PRIVATE ${lto_options})
+    # Some toolchains add the old hash table of symbols, which no supported loader needs.
+    target_link_options(${library} PRIVATE ${lto_options} -Wl,--hash-style=gnu)
     set(folding -fuse-ld=${folding_linker} -Wl,--icf=all -Wl,-O2)
     check_linker_flag(C "${folding}" BLITZDB_CAN_FOLD_WITH_${folding_linker})
     if(BLITZDB_CAN_FOLD_WITH_${folding_linker})

@@ -7,10 +7,10 @@ option(BLITZDB_PGO "Optimize blitzdb-server with a profile, which compiles it tw
 set(training ${PROJECT_SOURCE_DIR}/tests/bench/pgo_training.py)
 # The nested build would lack the flags and the RPATH that a foreign parent project sets outside the cache.
 if(NOT blitzdb_tunes_release OR NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_CONFIGURATION_TYPES
-   OR NOT CMAKE_C_COMPILER_ID STREQUAL "GNU" OR CMAKE_C_COMPILER_VERSION VERSION_LESS 10 OR CMAKE_CROSSCOMPILING
+   OR NOT CMAKE_C_COMPILER_ID STREQUAL "GNU" OR CMAKE_CROSSCOMPILING
    OR NOT CMAKE_PROJECT_NAME MATCHES "^blitzdb(_bench)?$" OR NOT EXISTS ${training})
     if(BLITZDB_PGO)
-        message(STATUS "BlitzDB: BLITZDB_PGO is ignored, because it needs a native, top-level Release build with gcc 10 or later")
+        message(STATUS "BlitzDB: BLITZDB_PGO is ignored, because it needs a native, top-level Release build with gcc")
     endif()
     return()
 endif()

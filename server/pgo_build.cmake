@@ -1,6 +1,6 @@
 # Builds an instrumented server, trains it, builds the server again with the resulting profile, and replaces `program`
 # with it. pgo.cmake runs this script and defines its variables. If a step fails, the ordinary server stays in place.
-cmake_minimum_required(VERSION 3.21)
+cmake_minimum_required(VERSION 4.4)
 
 set(nested ${folder}/build)
 set(optimized ${nested}/bin/blitzdb-server)

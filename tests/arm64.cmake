@@ -1,8 +1,9 @@
-# Toolchain file: Debian's cross compiler for arm64, and qemu to run what it makes. tests/arm64.sh uses it and
+# Toolchain file: clang with Debian's cross tools for arm64, and qemu to run what it makes. tests/arm64.sh uses it and
 # fills BLITZDB_ARM64_SYSROOT, the folder with the C library and Criterion for arm64.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
-set(CMAKE_C_COMPILER aarch64-linux-gnu-gcc)
+set(CMAKE_C_COMPILER clang-22)
+set(CMAKE_C_COMPILER_TARGET aarch64-linux-gnu)
 
 # CMake's own trial projects are told, too.
 set(CMAKE_TRY_COMPILE_PLATFORM_VARIABLES BLITZDB_ARM64_SYSROOT)

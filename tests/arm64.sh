@@ -12,7 +12,7 @@ needed="
 gcc-aarch64-linux-gnu command -v aarch64-linux-gnu-gcc
 qemu-user command -v qemu-aarch64
 make command -v make
-cmake cmake --version
+clang-22 command -v clang-22
 pkg-config command -v pkg-config
 binutils-aarch64-linux-gnu command -v aarch64-linux-gnu-objdump
 "

@@ -16,13 +16,24 @@ luajit_package() {
     fi
 }
 
-# What a build with every feature needs beside libraft, as a list for missing_packages.
+# require_version NAME OLDEST FOUND: fails with a message unless the version FOUND is at least OLDEST.
+require_version() {
+    printf '%s\n' "$2" "$3" | sort -C -V && return
+    echo "BlitzDB needs $1 $2 or later in the PATH, and has found ${3:-none}. conda-forge has it if Debian's is older." >&2
+    return 1
+}
+
+# Debian's compiler and CMake may be too old, so they are not installed with the other packages.
+require_toolchain() {
+    require_version GCC 16 "$(cc -dumpfullversion -dumpversion)" &&
+        require_version CMake 4.4 "$(cmake --version | sed -n 's/^cmake version //p')"
+}
+
+# What a build with every feature needs beside the toolchain and libraft, as a list for missing_packages.
 build_packages() {
     cat <<END
-gcc command -v cc
 libc6-dev echo '#include <stdio.h>' | cc -E -
 make command -v make
-cmake cmake --version
 pkg-config command -v pkg-config
 libsodium-dev pkg-config --exists libsodium
 lib$(luajit_package)-5.1-dev pkg-config --exists luajit

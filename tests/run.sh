@@ -18,7 +18,6 @@ cd "$(dirname "$0")/.." || exit 1
 # What is asked for on the machine, and the Debian package that has it.
 needed="
 $(build_packages)
-g++ command -v c++
 musl-tools command -v musl-gcc
 meson command -v meson
 git command -v git
@@ -50,12 +49,12 @@ valgrind command -v valgrind
 tmux command -v tmux
 util-linux command -v unshare && command -v setpriv
 mount command -v mount
-clang command -v clang
-libclang-rt-dev ls \$(clang -print-runtime-dir)/libclang_rt.tsan*
-llvm command -v llvm-symbolizer
+clang-22 command -v clang-22
+libclang-rt-22-dev test -f \$(clang-22 -print-file-name=libclang_rt.tsan-\$(uname -m).a)
+llvm-22 command -v llvm-symbolizer-22
 lld command -v ld.lld
 clang-format command -v clang-format
-clang-tidy test -x /usr/bin/clang-tidy
+clang-tidy-22 test -x /usr/bin/clang-tidy-22
 shellcheck test -x /usr/bin/shellcheck
 flake8 test -x /usr/bin/flake8
 mypy test -x /usr/bin/mypy
@@ -66,8 +65,6 @@ python3-selenium /usr/bin/python3 -c 'import selenium'
 doxygen-awesome-css test -f /usr/share/doxygen-awesome-css/doxygen-awesome.css
 $(luajit_package) command -v luajit
 luarocks command -v luarocks
-nodejs command -v node
-npm command -v npm
 spin command -v spin
 ninja-build command -v ninja
 debhelper command -v dh
@@ -239,6 +236,9 @@ for name; do
         ;;
     esac
 done
+require_toolchain || exit 1
+require_version G++ 16 "$(c++ -dumpfullversion -dumpversion)" || exit 1
+require_version Node.js 26 "$(node -p process.versions.node)" || exit 1
 install_missing "$needed" || exit 1
 install_libraft || exit 1
 install_server redis 6.2 || exit 1 # the oldest source of an import

@@ -4,7 +4,7 @@
 #include "expression/expression.h"
 #include "query/column.h"
 
-enum { SAMPLE_MAX = 1000 };
+static constexpr int SAMPLE_MAX = 1000;
 
 struct planning {
     struct bzd_execution *execution;
@@ -298,8 +298,8 @@ static bool push_down_group(struct bzd_stage *stage) {
               source->field->is.kind != BLITZDB_FIELD_NUMBER)))
             return false;
     }
-    _Static_assert(BLITZDB_COLUMN_GROUP + BLITZDB_REDUCE_AVG == BLITZDB_COLUMN_AVG,
-                   "the kinds have one order");
+    static_assert(BLITZDB_COLUMN_GROUP + (int)BLITZDB_REDUCE_AVG == BLITZDB_COLUMN_AVG,
+                  "the kinds have one order");
     for (size_t i = 0; i < count; i++) {
         struct bzd_property *property = &stage->output->properties[i];
         property->origin = BZD_FROM_COLUMN;

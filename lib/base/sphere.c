@@ -9,7 +9,7 @@ struct wide {
     double high, low;
 };
 
-enum { STEPS_PER_RADIAN = 16 };
+static constexpr int STEPS_PER_RADIAN = 16;
 
 /** The sine and the cosine of 0, 1/16, 2/16, ... up to about pi / 4. */
 static const struct wide known_angles[][2] = {

@@ -176,7 +176,9 @@ static blitzdb_status visit_within(struct geo_search *search, const struct bzd_v
  */
 static blitzdb_status collect_matches(struct geo_search *search, const struct bzd_value *set) {
     /* RADIUS_MAX_M keeps the circles away from the poles, where bzd_geohash_cover() misses cells. */
-    enum { CANDIDATES_PER_MATCH = 16, SPARE_CANDIDATES = 128, RADIUS_MIN_M = 1, RADIUS_MAX_M = 500000 };
+    enum { CANDIDATES_PER_MATCH = 16, SPARE_CANDIDATES = 128 };
+    constexpr int RADIUS_MIN_M = 1;
+    constexpr int RADIUS_MAX_M = 500000;
     const uint64_t limit = search->query.limit;
     const bool wants_nearest =
         (search->query.flags & (GEO_ORDERS | BLITZDB_GEO_ANY)) == BLITZDB_GEO_NEAREST_FIRST && limit > 0 &&

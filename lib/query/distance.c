@@ -23,7 +23,7 @@ double bzd_distance_m(const double from[2], const double to[2]) {
 
 /** A degree of longitude is shortest at the latitude where the circle comes closest to a pole. */
 void bzd_distance_reach(const double center[2], double radius_m, double degrees_out[2]) {
-    enum { METRES_PER_DEGREE = 111226 }; /* the length of a degree of latitude, rounded down */
+    constexpr int METRES_PER_DEGREE = 111226; /* the length of a degree of latitude, rounded down */
     /* The extra millimetre covers rounding errors. */
     const double degrees = ((radius_m > 0 ? radius_m : 0) + 0.001) / METRES_PER_DEGREE;
     const double latitude = fabs(center[1]) + degrees, cosine = latitude < 90 ? cosine_of(latitude) : 0;

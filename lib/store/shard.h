@@ -31,7 +31,7 @@ enum { BZD_REPORTED_MAX = 4 };
 /* Expiry times are added up in this unit, so that the sum does not overflow. They are relative to the
  * creation of the shard. That keeps the error small when a reader without a lock sees a key in the count of
  * expiring keys but not yet in the sum. */
-enum { BZD_EXPIRY_UNIT_MS = 256 };
+static constexpr int BZD_EXPIRY_UNIT_MS = 256;
 
 /** The pass of one stage of compression.h over the candidates of a shard. */
 struct bzd_shard_compression {

@@ -26,7 +26,7 @@
 #include <blitzdb/env.h>
 #include <blitzdb/status.h>
 
-enum bzd_watch_owner {
+enum bzd_watch_owner : uint8_t {
     BZD_WATCH_OF_USER,       /**< see blitzdb_watch_create() */
     BZD_WATCH_OF_QUEUE,      /**< see waiting/wait_queue.h */
     BZD_WATCH_OF_TRANSACTION /**< see read_set.h */
@@ -37,10 +37,10 @@ struct bzd_watch {
     struct bzd_watch *next;  /**< in its bucket */
     struct bzd_watch **link; /**< what points to it */
     uint64_t hash;
-    unsigned selected;          /**< its keyspace, as selected */
-    bool was_present;           /**< when the watch began */
-    _Atomic bool changed;       /**< for good */
-    uint8_t owner;              /**< a ::bzd_watch_owner */
+    unsigned selected;    /**< its keyspace, as selected */
+    bool was_present;     /**< when the watch began */
+    _Atomic bool changed; /**< for good */
+    enum bzd_watch_owner owner;
     void (*notify)(void *user); /**< NULL, or a function that is called when `changed` is set */
     void *user;
 };

@@ -8,7 +8,8 @@
 #include "base/bytes.h"
 
 /** The maximum size in bytes of the operand of a fuzzy or wildcard match, and the largest edit distance. */
-enum { BZD_WORD_OPERAND_MAX = 100, BZD_EDIT_DISTANCE_MAX = 3 };
+enum { BZD_WORD_OPERAND_MAX = 100 };
+static constexpr int BZD_EDIT_DISTANCE_MAX = 3;
 
 /**
  * Returns true if the Levenshtein distance between two words is at most `distance`. If no word that begins

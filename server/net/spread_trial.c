@@ -5,8 +5,8 @@ enum {
     TRIAL_NS_MAX = 1000 * 1000 * 1000,
     /* Below this load, in percent of one thread, a low throughput may only mean a low demand. */
     CONTENDED_LOAD = 120,
-    WINDOWS_AVERAGED = 4,
 };
+static constexpr int WINDOWS_AVERAGED = 4;
 
 static double per_second(uint64_t commands, uint64_t ns) {
     return (double)commands * 1e9 / (double)(ns + 1);

@@ -1,6 +1,6 @@
 # The benchmarks: a project of its own, because it needs C++ and other people's databases, which nobody who
 # builds, tests or packages BlitzDB should need. See run.sh.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(blitzdb_bench LANGUAGES C CXX)
 
 if(NOT CMAKE_BUILD_TYPE)
@@ -24,7 +24,7 @@ add_library(bench_common STATIC
     measure.cc
     process.cc
     options.cc)
-target_compile_features(bench_common PUBLIC cxx_std_17)
+target_compile_features(bench_common PUBLIC cxx_std_23)
 target_link_libraries(bench_common PUBLIC blitzdb::blitzdb Threads::Threads)
 
 # The stores on the disk.
@@ -120,7 +120,7 @@ find_library(BENCH_URING uring)
 if(BENCH_URING)
     add_executable(uring_floor uring_floor.c)
     target_link_libraries(uring_floor PRIVATE ${BENCH_URING})
-    target_compile_features(uring_floor PRIVATE c_std_11)
+    target_compile_features(uring_floor PRIVATE c_std_23)
     target_compile_definitions(uring_floor PRIVATE _GNU_SOURCE)
 endif()
 
@@ -139,38 +139,38 @@ add_executable(
     bench_events_tiny.c
     bench_events_truth.c
     bench_events_writer.c)
-target_compile_features(bench_events PRIVATE c_std_11)
+target_compile_features(bench_events PRIVATE c_std_23)
 target_include_directories(bench_events PRIVATE ../../lib)
 target_link_libraries(bench_events PRIVATE blitzdb::blitzdb_static blitzdb_warnings Threads::Threads m)
 
 # What eviction keeps and what it costs, beside an exact LRU. It charges the LRU as the library does, so it looks
 # inside.
 add_executable(bench_eviction bench_eviction.c)
-target_compile_features(bench_eviction PRIVATE c_std_11)
+target_compile_features(bench_eviction PRIVATE c_std_23)
 target_include_directories(bench_eviction PRIVATE ../../lib ../support)
 target_link_libraries(bench_eviction PRIVATE blitzdb::blitzdb_static blitzdb_warnings Threads::Threads m)
 
 # The library's own door, beside which bench_doors.py measures those of the servers.
 add_executable(bench_doors bench_doors.c)
-target_compile_features(bench_doors PRIVATE c_std_11)
+target_compile_features(bench_doors PRIVATE c_std_23)
 target_compile_definitions(bench_doors PRIVATE _GNU_SOURCE)
 target_link_libraries(bench_doors PRIVATE blitzdb::blitzdb blitzdb_warnings)
 
 # A SET with an expiry beside a plain one.
 add_executable(bench_expiry bench_expiry.c)
-target_compile_features(bench_expiry PRIVATE c_std_11)
+target_compile_features(bench_expiry PRIVATE c_std_23)
 target_compile_definitions(bench_expiry PRIVATE _GNU_SOURCE)
 target_link_libraries(bench_expiry PRIVATE blitzdb::blitzdb blitzdb_warnings)
 
 # Writes on two threads beside writes on one: SETs and batches, with and without the WAL.
 add_executable(bench_scaling bench_scaling.c)
-target_compile_features(bench_scaling PRIVATE c_std_11)
+target_compile_features(bench_scaling PRIVATE c_std_23)
 target_compile_definitions(bench_scaling PRIVATE _GNU_SOURCE)
 target_link_libraries(bench_scaling PRIVATE blitzdb::blitzdb blitzdb_warnings Threads::Threads)
 
 # The clients of bench_group.py.
 add_executable(bench_writers bench_writers.c)
-target_compile_features(bench_writers PRIVATE c_std_11)
+target_compile_features(bench_writers PRIVATE c_std_23)
 target_compile_definitions(bench_writers PRIVATE _GNU_SOURCE)
 target_link_libraries(bench_writers PRIVATE blitzdb_warnings)
 
@@ -179,12 +179,12 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(both_tls QUIET IMPORTED_TARGET gnutls libssl libcrypto)
 if(both_tls_FOUND)
     add_executable(bench_handshakes bench_handshakes.c)
-    target_compile_features(bench_handshakes PRIVATE c_std_11)
+    target_compile_features(bench_handshakes PRIVATE c_std_23)
     target_compile_definitions(bench_handshakes PRIVATE _GNU_SOURCE)
     target_link_libraries(bench_handshakes PRIVATE PkgConfig::both_tls blitzdb_warnings Threads::Threads)
 endif()
 
 # What misses.sh counts the cache misses of.
 add_executable(bench_misses bench_misses.c)
-target_compile_features(bench_misses PRIVATE c_std_11)
+target_compile_features(bench_misses PRIVATE c_std_23)
 target_link_libraries(bench_misses PRIVATE blitzdb::blitzdb_static blitzdb_warnings)

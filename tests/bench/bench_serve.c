@@ -16,7 +16,8 @@
 #include "rng.h"
 #include "served.h"
 
-enum { KEYS = 100000, KEY_SIZE = 12, CLIENTS = 50, TURNS = 75, WARMING_MS = 15, PHASE_MS = 40 };
+enum { KEYS = 100000, KEY_SIZE = 12, TURNS = 75, WARMING_MS = 15, PHASE_MS = 40 };
+static constexpr int CLIENTS = 50;
 
 struct load {
     const char *name;

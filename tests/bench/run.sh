@@ -35,10 +35,7 @@ cd "$(dirname "$0")/../.."
 
 # What is asked for on the machine, and the Debian package that has it.
 needed="
-gcc command -v cc
-g++ command -v c++
 make command -v make
-cmake cmake --version
 pkg-config command -v pkg-config
 libsodium-dev pkg-config --exists libsodium
 libluajit-5.1-dev pkg-config --exists luajit
@@ -63,6 +60,7 @@ memcached command -v memcached
 "
 # shellcheck source=tests/common.sh
 . tests/common.sh
+require_toolchain
 install_missing "$needed"
 if [ "$wanted" = --group ]; then
     install_missing "etcd-server command -v etcd

@@ -44,10 +44,10 @@ compile() {
     done
 }
 
-standards="c11 c17"
-compile c gcc clang
-standards="c++11 c++14 c++17 c++20"
-compile c++ g++ clang++
+standards="c11 c23"
+compile c gcc clang-22
+standards="c++11 c++17 c++23"
+compile c++ g++ clang++-22
 
 # And a program in C is a program in C++.
 libdir=$(dirname "$(find "$scratch/root" -name libblitzdb.so)")

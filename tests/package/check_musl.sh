@@ -15,6 +15,9 @@ command -v musl-gcc >/dev/null && test -f "$sodium" || exit 77
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-musl-XXXXXX")
 trap 'rm -rf "$scratch"' EXIT
 
+# The wrapper musl-gcc would otherwise call the compiler that Debian has built it with.
+export REALGCC=gcc
+
 # Ninja needs less time for each file than make.
 ! command -v ninja >/dev/null || export CMAKE_GENERATOR=Ninja
 

@@ -149,14 +149,6 @@ check_subdirectory() {
     needs_library "$scratch/build/consumer_blitzdb"
     use_installed
     test ! -e "$prefix/include"
-
-    # Only an old CMake can prove that it is enough. This finds the newer things that are tempting.
-    newer='block\(|PROPAGATE|FILE_SET|WARNING_AS_ERROR|LOCAL_INTERFACE|LINK_LIBRARY:|LINK_GROUP:|FIND_PACKAGE_ARGS'
-    grep -q '^cmake_minimum_required(VERSION 3\.21' "$source/CMakeLists.txt"
-    if grep -rE --include=CMakeLists.txt "$newer" "$source/CMakeLists.txt" "$source/lib"; then
-        echo "CMake 3.21 does not know the above"
-        exit 1
-    fi
 }
 
 # Inside a project that says nothing about the kind of libraries and of build, and compiles its files together.
@@ -210,13 +202,13 @@ enter_single() {
 
 check_single() {
     enter_single
-    for compiler in gcc clang; do
+    for compiler in gcc clang-22; do
         command -v "$compiler" >/dev/null || continue
-        "$compiler" app.c blitzdb.c -pthread
+        "$compiler" -std=c23 app.c blitzdb.c -pthread
         run ./a.out
         for assertions in -UBLITZDB_DEBUG -DBLITZDB_DEBUG; do
             # shellcheck disable=SC2086
-            "$compiler" -std=c11 $warnings $assertions -fsyntax-only blitzdb.c
+            "$compiler" -std=c23 $warnings $assertions -fsyntax-only blitzdb.c
         done
     done
 }
@@ -226,7 +218,7 @@ check_optimized() {
     enter_single
     # What the optimiser finds, with all functions before its eyes, is a warning as well.
     # shellcheck disable=SC2086
-    "$cc" -std=c11 $warnings -O2 -c blitzdb.c
+    "$cc" -std=c23 $warnings -O2 -c blitzdb.c
     # shellcheck disable=SC2086
     [ -z "$cxx" ] || { "$cxx" -std=c++11 $warnings app.cc blitzdb.o -pthread && run ./a.out; }
     # It has the functions of the library, and all else has the prefix of what is private.
@@ -239,7 +231,7 @@ check_cplusplus() {
     quietly "$cmake" --install "$build" --prefix "$prefix"
     libdir=$(dirname "$(dirname "$(find "$prefix" -name blitzdb.pc)")")
     export PKG_CONFIG_LIBDIR="$libdir/pkgconfig"
-    for standard in 11 14 17 20; do
+    for standard in 11 17 23; do
         # shellcheck disable=SC2086
         with_flags --cflags --libs -- "$cxx" -std=c++$standard $warnings "$consumer/consumer.cc" -o "$scratch/program"
         LD_LIBRARY_PATH=$libdir run "$scratch/program"

@@ -18,7 +18,7 @@ cp "$source/server/pgo.cmake" "$source/server/pgo_build.cmake" "$source/lib/feat
 
 # The program prints a setting and two variables of the environment in which it was configured, in place of its features.
 cat >CMakeLists.txt <<'END'
-cmake_minimum_required(VERSION 3.21)
+cmake_minimum_required(VERSION 4.4)
 project(blitzdb C)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 set(blitzdb_tunes_release TRUE)

@@ -18,7 +18,7 @@ from check_style import OTHERS, SKIPPED
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 # Debian's, whatever else is first in the path: others know other rules.
-TOOLS = {name: shutil.which(name, path="/usr/bin") for name in ("clang-tidy", "shellcheck", "flake8", "mypy", "tsc")}
+TOOLS = {name: shutil.which(name, path="/usr/bin") for name in ("clang-tidy-22", "shellcheck", "flake8", "mypy", "tsc")}
 SHELL = re.compile(rb"#!\s*\S*\b(env )?(ba)?sh\b|# shellcheck shell=")
 
 
@@ -48,7 +48,7 @@ def main(folder):
         [TOOLS["tsc"], "--project", "server/admin/console/page/jsconfig.json"],
     )
     clean = [subprocess.run(command, cwd=ROOT, check=False).returncode == 0 for command in commands]
-    clean.append(tidy.is_clean(TOOLS["clang-tidy"], build))
+    clean.append(tidy.is_clean(TOOLS["clang-tidy-22"], build))
     return int(not all(clean))
 
 

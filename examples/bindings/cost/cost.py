@@ -38,8 +38,8 @@ def build(folder: Path) -> Path:
     run("cmake", "--build", folder, "--parallel", os.cpu_count() or 1)
     library = folder / "lib/libblitzdb.so"
     linked = [library, f"-Wl,-rpath,{library.parent}", f"-I{ROOT}/include", f"-I{folder}/include", "-O2"]
-    run("cc", "-std=c11", HERE / "cost.c", "-o", folder / "cost_c", *linked)
-    run("c++", "-std=c++17", HERE / "cost.cc", "-o", folder / "cost_cpp", *linked)
+    run("cc", "-std=c23", HERE / "cost.c", "-o", folder / "cost_c", *linked)
+    run("c++", "-std=c++23", HERE / "cost.cc", "-o", folder / "cost_cpp", *linked)
     return library
 
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Compiles the C++ binding's test as C++17 and as C++20 without exceptions, and its example, and runs them:
+# Compiles the C++ binding's test as C++17, which released programs use, and as C++23 without exceptions, and its example, and runs them:
 # test_cpp.sh CXX LIBRARY FLAGS INCLUDE_DIR...
 set -eu
 compiler=$1
@@ -27,10 +27,10 @@ build() {
 }
 
 build with_exceptions test_blitzdb.cc -std=c++17
-build without_exceptions test_blitzdb.cc -std=c++20 -fno-exceptions -fno-rtti
-build collections test_collections.cc -std=c++17 -fno-exceptions
-build operations test_operations.cc -std=c++17
-build example example.cc -std=c++17
+build without_exceptions test_blitzdb.cc -std=c++23 -fno-exceptions -fno-rtti
+build collections test_collections.cc -std=c++23 -fno-exceptions
+build operations test_operations.cc -std=c++23
+build example example.cc -std=c++23
 for program in with_exceptions without_exceptions; do
     mkdir "$work/$program.db"
     "$work/$program" "$work/$program.db"

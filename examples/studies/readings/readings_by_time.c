@@ -13,7 +13,8 @@
 
 enum { DEVICES = 20, STEPS = 120, STEP_MS = 10 * 1000, KEY_SIZE = 20 };
 /* the parameters of the queries */
-enum { DEVICE = 7, FROM_MS = 30 * STEP_MS, TO_MS = 59 * STEP_MS, HOT = 30 };
+enum { DEVICE = 7, FROM_MS = 30 * STEP_MS, TO_MS = 59 * STEP_MS };
+static constexpr int HOT = 30;
 
 struct reading {
     int64_t time_ms;

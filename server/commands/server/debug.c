@@ -21,7 +21,7 @@ static bool may_debug(const struct bzs_call *call) {
 
 /** Keeps the thread of this connection busy: what a slow command does to its neighbours. */
 static void run_debug_wait(struct bzs_call *call) {
-    enum { SECONDS_MAX = 3600 };
+    constexpr int SECONDS_MAX = 3600;
     char text[32] = "";
     size_t size = call->argv[2].size < sizeof(text) ? call->argv[2].size : sizeof(text) - 1;
     memcpy(text, call->argv[2].data, size);

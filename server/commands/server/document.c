@@ -22,7 +22,7 @@ static struct bzs_slice read_word(const char **text) {
 
 /** Reads one argument up to its parts; false if it has no name. */
 static bool read_argument(const char **text, struct argument *argument_out) {
-    struct argument argument = {false};
+    struct argument argument = {};
     for (; strchr("?*+", **text) != NULL && **text != '\0'; ++*text) {
         argument.is_optional |= **text == '?';
         argument.is_multiple |= **text == '*';

@@ -8,7 +8,8 @@
 #include <stddef.h>
 
 /** How far back it goes, and how many rates are remembered for that. */
-enum { TOP_HISTORY_SECONDS = 60, TOP_HISTORY_MAX = 600 };
+enum { TOP_HISTORY_MAX = 600 };
+static constexpr int TOP_HISTORY_SECONDS = 60;
 
 /** A ring of intervals, newest last; all zero is an empty one. */
 struct top_history {

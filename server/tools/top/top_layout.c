@@ -112,7 +112,7 @@ static void draw_help(const struct top_area *area) {
 }
 
 bool top_layout_shows_clients(enum top_panel panel, const struct top_sample *sample) {
-    enum { FEW = 256 };
+    constexpr int FEW = 256;
     bool many = sample->numbers[TOP_CLIENTS] > FEW;
     return panel == TOP_CLIENTS_PANEL || (panel == TOP_OVERVIEW && !many);
 }

@@ -48,7 +48,8 @@ static uint32_t level_character(unsigned level, bool has_unicode) {
 
 /** Draws a column for each second, or for two in a narrow window, and how high the highest one is. */
 static void draw_minute(const struct top_picture *picture, struct top_pen *pen) {
-    enum { LEVELS = 8, SPARE = 14 }; /* room for the number behind it */
+    enum { SPARE = 14 }; /* room for the number behind it */
+    constexpr int LEVELS = 8;
     double columns[TOP_HISTORY_SECONDS];
     double highest = 0;
     unsigned width = TOP_HISTORY_SECONDS;

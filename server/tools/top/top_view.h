@@ -31,7 +31,8 @@ enum top_key {
 };
 
 /** Limits of the interval between two looks at the server. */
-enum { TOP_INTERVAL_MIN_MS = 100, TOP_INTERVAL_MAX_MS = 3600 * 1000 };
+static constexpr int TOP_INTERVAL_MIN_MS = 100;
+static constexpr int TOP_INTERVAL_MAX_MS = 3600 * 1000;
 
 /** The state. */
 struct top_view {

@@ -1,5 +1,5 @@
 /* Checks that an optimized library keeps the nodes of a tree up to date: a field of a hash with many pages
- * must expire. gcc 12 removes those updates unless it gets -fno-delete-null-pointer-checks. */
+ * must expire. gcc has removed those updates without -fno-delete-null-pointer-checks. */
 #include <stdio.h>
 
 #include <blitzdb/blitzdb.h>

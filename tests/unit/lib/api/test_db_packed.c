@@ -44,7 +44,7 @@ Test(db_packed, mget) {
 Test(db_packed, mget_too_small) {
     static const uint32_t key_sizes[] = {3, 0};
     uint32_t sizes[2];
-    char buffer[8] = "--------";
+    [[gnu::nonstring]] char buffer[8] = "--------";
     size_t size;
     set_three();
     cr_assert_eq(blitzdb_mget_packed(db, 2, "ccc", key_sizes, buffer, 6, sizes, &size),

@@ -5,7 +5,7 @@ TestSuite(db_read, .init = fixture_open, .fini = fixture_close);
 
 /* The buffer gets what fits, and the full size is always reported. */
 Test(db_read, get_into_a_small_buffer) {
-    char buffer[4] = "....";
+    [[gnu::nonstring]] char buffer[4] = "....";
     size_t size = 0;
     cr_assert_eq(set_text(db, "key", "value"), BLITZDB_OK);
 

@@ -8,7 +8,8 @@
 
 TestSuite(name_index, .init = fixture_open, .fini = fixture_close, .timeout = 300);
 
-enum { NAMES = 400, TEXT_MAX = 900, COLLIDING = 8, ROUNDS = 150, CALL_MAX = 150, ABSENT = -1 };
+enum { NAMES = 400, TEXT_MAX = 900, COLLIDING = 8, ROUNDS = 150, CALL_MAX = 150 };
+static constexpr int ABSENT = -1;
 
 static struct rng rng = {1};
 static char texts[NAMES][TEXT_MAX];

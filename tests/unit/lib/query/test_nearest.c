@@ -37,7 +37,7 @@ static void set_up(uint32_t key_type, uint32_t metric, enum bzd_component compon
                                 BLITZDB_FIELD_VECTOR,
                                 metric,
                                 .size = (uint32_t)(DIMENSIONS * bzd_component_size(component)),
-                                .flags = BLITZDB_FIELD_APPROXIMATE | component,
+                                .flags = BLITZDB_FIELD_APPROXIMATE | (uint32_t)component,
                                 .source = is_json ? "$" : NULL};
     fields[1] = (blitzdb_field){"group", .kind = BLITZDB_FIELD_NUMBER};
     fields[2] = (blitzdb_field){"text", .kind = BLITZDB_FIELD_TEXT};

@@ -142,7 +142,7 @@ Test(search, reports_errors) {
         {"$x", BLITZDB_INVALID, 2, "No such parameter `x` (at offset 2)"},
         {"x=>{$slop:1}", BLITZDB_UNSUPPORTED, 11, "slop is not supported (at offset 11)"},
     };
-    size_t offset;
+    static size_t offset;
     options.error_offset_out = &offset;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         cr_assert_eq(run(cases[i].text), cases[i].status, "%s", cases[i].text);

@@ -137,7 +137,8 @@ Test(resp, split_anywhere) {
         struct outcome parts = feed(stream, size, cut, size, &usual);
         cr_assert_str_eq(parts.text, whole.text, "cut at %zu", cut);
     }
-    cr_assert_str_eq(feed(stream, size, 1, 1, &usual).text, whole.text);
+    const struct outcome bytes = feed(stream, size, 1, 1, &usual);
+    cr_assert_str_eq(bytes.text, whole.text);
 }
 
 /* So does a stream that ends in an error: commands before it run, and the error is the same. */
@@ -147,8 +148,10 @@ Test(resp, split_before_an_error) {
     struct outcome whole = feed(stream, size, size, size, &usual);
     cr_assert_str_eq(whole.text, "[PING]Protocol error: expected '$', got ':'");
 
-    for (size_t cut = 1; cut < size; cut++)
-        cr_assert_str_eq(feed(stream, size, cut, 1, &usual).text, whole.text, "cut at %zu", cut);
+    for (size_t cut = 1; cut < size; cut++) {
+        const struct outcome parts = feed(stream, size, cut, 1, &usual);
+        cr_assert_str_eq(parts.text, whole.text, "cut at %zu", cut);
+    }
 }
 
 /* Every prefix of a command asks for more. */
@@ -228,12 +231,12 @@ static struct outcome feed_long_line(const char *prefix, char byte, size_t size)
 
 /* Lines without an end are given up after 64 KiB, and not before. */
 Test(resp, lines_too_long) {
-    cr_assert_str_eq(feed_long_line("", 'x', BZS_RESP_LINE_MAX + 1).text,
-                     "Protocol error: too big inline request");
-    cr_assert_str_eq(feed_long_line("*", '1', BZS_RESP_LINE_MAX).text,
-                     "Protocol error: too big mbulk count string");
-    cr_assert_str_eq(feed_long_line("*1\r\n$", '1', BZS_RESP_LINE_MAX).text,
-                     "Protocol error: too big bulk count string");
+    struct outcome refused = feed_long_line("", 'x', BZS_RESP_LINE_MAX + 1);
+    cr_assert_str_eq(refused.text, "Protocol error: too big inline request");
+    refused = feed_long_line("*", '1', BZS_RESP_LINE_MAX);
+    cr_assert_str_eq(refused.text, "Protocol error: too big mbulk count string");
+    refused = feed_long_line("*1\r\n$", '1', BZS_RESP_LINE_MAX);
+    cr_assert_str_eq(refused.text, "Protocol error: too big bulk count string");
 
     cr_assert_eq(feed_long_line("", 'x', BZS_RESP_LINE_MAX).last, BZS_RESP_MORE);
     cr_assert_eq(feed_long_line("*", '1', BZS_RESP_LINE_MAX - 1).last, BZS_RESP_MORE);

@@ -47,7 +47,7 @@ Test(benchmark_keys, zipf) {
 
 /* The share of the most popular key among many, where nothing can be counted one by one. */
 Test(benchmark_keys, zipf_of_many) {
-    enum { DRAWS = 400000 };
+    constexpr int DRAWS = 400000;
     const uint64_t count = 10000000;
     struct key_source source;
     double total = 0;

@@ -50,7 +50,7 @@ static int compare(const void *a, const void *b) {
 
 /* Against a sorted array. */
 Test(bzt_histogram, percentiles) {
-    enum { COUNT = 20001 };
+    constexpr int COUNT = 20001;
     static uint64_t values[COUNT];
     static const double shares[] = {0, 0.001, 0.5, 0.9, 0.99, 0.999, 0.9999, 1};
     uint64_t random = 11;
