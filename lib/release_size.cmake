@@ -65,18 +65,19 @@ set(smallest -Oz)
 set(no_tables -fno-asynchronous-unwind-tables -fno-unwind-tables -g1)
 set(folding_linker lld)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
-    list(APPEND smallest -fno-caller-saves -fno-move-loop-invariants
-         -fno-reorder-blocks -fno-tree-dominator-opts -fno-ipa-sra -fno-thread-jumps
-         -fno-tree-pre -fno-partial-inlining -fno-shrink-wrap -fno-tree-slsr
-         -fno-semantic-interposition -fno-schedule-insns2
-         -fno-ira-hoist-pressure -fno-forward-propagate -fno-jump-tables -fno-tree-ch
-         -fno-cse-follow-jumps -fno-ipa-modref --param=uninlined-function-insns=1)
-    check_c_compiler_flag(-malign-data=abi BLITZDB_HAS_ALIGN_DATA) # On x86, gcc otherwise pads tables to 32 bytes.
-    if(BLITZDB_HAS_ALIGN_DATA)
-        list(APPEND smallest -malign-data=abi)
-    endif()
+    list(APPEND smallest -fno-inline-functions-called-once -fno-caller-saves -fno-move-loop-invariants -fno-reorder-blocks
+         -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-sra -fno-ipa-sra -fno-thread-jumps -fno-tree-pre
+         -fno-partial-inlining -fno-shrink-wrap -fno-tree-slsr -fno-semantic-interposition -fno-guess-branch-probability
+         -fno-schedule-insns2 -fno-ira-hoist-pressure -fno-tree-forwprop -fno-forward-propagate -fno-jump-tables
+         -fno-tree-ch -fno-cse-follow-jumps -fno-ipa-modref --param=uninlined-function-insns=1)
     set(dense -fno-align-functions -fno-align-jumps -fno-align-loops -fno-reorder-blocks-and-partition
-              --param=max-grow-copy-bb-insns=1)
+              -fno-shrink-wrap-separate --param=max-grow-copy-bb-insns=1)
+    # On x86, gcc otherwise pads tables to 32 bytes, and expands copies into long inline code.
+    check_c_compiler_flag(-malign-data=abi BLITZDB_HAS_X86_OPTIONS)
+    if(BLITZDB_HAS_X86_OPTIONS)
+        list(APPEND smallest -malign-data=abi)
+        list(APPEND dense -mstringop-strategy=libcall)
+    endif()
     set(denser -fno-caller-saves -fno-thread-jumps -fno-partial-inlining -fno-tree-ch -fno-tree-dominator-opts -fno-tree-pre
                --param=min-crossjump-insns=1 -freorder-blocks-algorithm=simple
                -fno-schedule-insns2) # not for the paths of GET and SET
