@@ -77,7 +77,7 @@ run_cmake() {
 build() {
     for package in $missing; do
         case $package in
-        libc6-dev | make) fail "nothing can be built without $package. As root, install: $missing" ;;
+        binutils | libc6-dev | make) fail "nothing can be built without $package. As root, install: $missing" ;;
         esac
     done
     pkg-config --exists libsodium 2>/dev/null && has_server=ON || has_server=OFF

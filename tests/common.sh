@@ -25,13 +25,14 @@ require_version() {
 
 # Debian's compiler and CMake may be too old, so they are not installed with the other packages.
 require_toolchain() {
-    require_version GCC 16 "$(cc -dumpfullversion -dumpversion)" &&
+    require_version GCC 16 "$("${CC:-cc}" -dumpfullversion -dumpversion)" &&
         require_version CMake 4.4 "$(cmake --version | sed -n 's/^cmake version //p')"
 }
 
 # What a build with every feature needs beside the toolchain and libraft, as a list for missing_packages.
 build_packages() {
     cat <<END
+binutils command -v ar
 libc6-dev echo '#include <stdio.h>' | cc -E -
 make command -v make
 pkg-config command -v pkg-config

@@ -26,7 +26,6 @@ openssl command -v openssl
 prometheus command -v promtool
 prometheus-redis-exporter command -v prometheus-redis-exporter
 libhiredis-dev pkg-config --exists hiredis
-binutils command -v nm
 python3-redis /usr/bin/python3 -c 'import redis'
 python3-rq /usr/bin/python3 -c 'import rq'
 python3-pip /usr/bin/python3 -m pip --version

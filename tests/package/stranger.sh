@@ -6,7 +6,7 @@
 # namespaces that end with them. docs/contributing.md says which blocks of the README are run. Without FOLDER
 # everything is in a temporary folder. Afterwards every program and feature must be there, and the sources of apt must
 # be unchanged. With LUAJIT=luajit2 the root has nginx's Lua module, and with it the other LuaJIT, from the start.
-# It needs root, debootstrap and the network, and takes minutes.
+# The root gets GCC and CMake from conda-forge. This needs root, debootstrap, micromamba and the network, and takes minutes.
 set -eu
 
 source=$(cd "$(dirname "$0")/../.." && pwd)
@@ -41,6 +41,14 @@ END
     [ "${LUAJIT:-}" != luajit2 ] || echo "dpkg -s libnginx-mod-http-lua | grep -q 'ok installed'"
 }
 
+# add_toolchain ROOT: installs the tools that the README asks for. The compiler uses the root's headers and libraries.
+add_toolchain() {
+    micromamba create -y -q -p "$1/opt/toolchain" --relocate-prefix /opt/toolchain -c conda-forge gcc=16 cmake=4.4 </dev/null
+    printf '#!/bin/sh\nexec /opt/toolchain/bin/gcc --sysroot=/ "$@"\n' >"$1/usr/local/bin/cc"
+    chmod +x "$1/usr/local/bin/cc"
+    ln -s /opt/toolchain/bin/cmake "$1/usr/local/bin"
+}
+
 enter() {
     folder=$1
     root=$folder/run/root
@@ -72,6 +80,7 @@ else
 fi
 mkdir -p "$folder/run"
 [ -d "$folder/root" ] || make_root "$folder/root"
+[ -d "$folder/root/opt/toolchain" ] || add_toolchain "$folder/root"
 echo "== $count lines of README.md"
 unshare --mount --pid --fork --kill-child sh "$0" --enter "$folder"
 echo "== the stranger arrived"
