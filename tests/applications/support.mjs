@@ -5,7 +5,12 @@ import { createServer } from "node:http";
 import Redis from "ioredis";
 
 export const address = { host: "127.0.0.1", port: Number(process.env.PORT) };
-export const connect = () => new Redis(address);
+// By default, the clients ask for a feature of Redis Enterprise and ignore the error, which Redis 8.8 also returns. The
+// tests count every error, so they turn that request off.
+const maintNotifications = "disabled";
+export const ioredisOptions = { ...address, maintNotifications };
+export const nodeRedisOptions = { socket: address, maintNotifications };
+export const connect = () => new Redis(ioredisOptions);
 export const numbers = (count) => [...Array(count).keys()];
 export const sorted = (list) => list.sort((a, b) => a - b);
 export const atOnce = (count, task) => Promise.all(numbers(count).map(task));

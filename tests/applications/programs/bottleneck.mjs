@@ -1,9 +1,9 @@
 // Bottleneck (npm: bottleneck): throttle: three schedulers share two slots and one quota
 import assert from "node:assert/strict";
 import Bottleneck from "bottleneck";
-import { address, atOnce, connect, numbers } from "../support.mjs";
+import { atOnce, connect, ioredisOptions, numbers } from "../support.mjs";
 
-const options = { id: "api", datastore: "ioredis", clientOptions: address, maxConcurrent: 2, reservoir: 100 };
+const options = { id: "api", datastore: "ioredis", clientOptions: ioredisOptions, maxConcurrent: 2, reservoir: 100 };
 const schedulers = numbers(3).map(() => new Bottleneck(options));
 const client = connect();
 await atOnce(3, (n) => schedulers[n].ready());

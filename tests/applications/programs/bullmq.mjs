@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { FlowProducer, Queue, QueueEvents, Worker } from "bullmq";
-import { address as connection, atOnce, collect, numbers, sorted } from "../support.mjs";
+import { atOnce, collect, ioredisOptions as connection, numbers, sorted } from "../support.mjs";
 
 const open = (name) => new Queue(name, { connection });
 const work = (name, task, options) => new Worker(name, task, { connection, ...options });

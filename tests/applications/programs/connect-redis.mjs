@@ -4,9 +4,9 @@ import { RedisStore } from "connect-redis";
 import express from "express";
 import session from "express-session";
 import { createClient } from "redis";
-import { address, serve } from "../support.mjs";
+import { nodeRedisOptions, serve } from "../support.mjs";
 
-const store = new RedisStore({ client: await createClient({ socket: address }).connect() });
+const store = new RedisStore({ client: await createClient(nodeRedisOptions).connect() });
 const site = express().use(session({ store, secret: "of a test", resave: false, saveUninitialized: false }));
 site.get("/", ({ session }, response) => response.json((session.visits = (session.visits ?? 0) + 1)));
 const [, url] = await serve(site);

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { createClient } from "redis";
 import { Repository, Schema } from "redis-om";
-import { address } from "../support.mjs";
+import { nodeRedisOptions } from "../support.mjs";
 
 const types = { country: "string", motto: "text", people: "number", coast: "boolean", place: "point", rivers: "string[]" };
 const fields = Object.fromEntries(Object.entries(types).map(([name, type]) => [name, { type, sortable: type === "number" }]));
 const schema = new Schema("city", fields, { dataStructure: "HASH" });
-const cities = new Repository(schema, await createClient({ socket: address }).connect());
+const cities = new Repository(schema, await createClient(nodeRedisOptions).connect());
 await cities.createIndex();
 const place = { longitude: -77, latitude: -12 };
 await cities.save("lima", { country: "Peru", motto: "City of Kings", people: 9e6, coast: true, place, rivers: ["Rímac", "Lurín"] });

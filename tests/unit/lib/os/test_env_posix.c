@@ -11,6 +11,7 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -137,8 +138,9 @@ Test(memory, unmap_without_a_mapping_left) {
     void *filler = exhaust_mappings(&filler_size);
     env->unmap(env->user, memory + page, 2 * page);
     int looked = mincore(memory, PAGES * page, is_resident); /* This fails if the range could be unmapped. */
+    /* AddressSanitizer's munmap() would need another mapping. */
     if (filler != MAP_FAILED)
-        munmap(filler, filler_size);
+        syscall(SYS_munmap, filler, filler_size);
 
     cr_assert(looked != 0 || (is_resident[2] & 1) == 0);
     cr_assert_eq(memory[0], 7);
