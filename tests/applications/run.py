@@ -106,14 +106,19 @@ def execute(path, port):
         return None if status == 0 else "%s\nexit status: %s" % (output.read(), status)
 
 
-def hidden_errors(client):
+def hidden_errors(client, has_default_options):
     """Asks the server for errors, because programs swallow them. Two are expected: NOSCRIPT tells a client to send its
-    script, and Redis OM drops an index before it creates it.
+    script, and Redis OM drops an index before it creates it. With its default options, ioredis also follows each HELLO with
+    a command that only Redis Enterprise has (see support.mjs).
     """
     codes = [name.removeprefix("errorstat_") for name in client.info("errorstats") if name != "errorstat_NOSCRIPT"]
     failed_drops = client.info("commandstats").get("cmdstat_ft.dropindex", "").partition("failed_calls=")[2]
     if client.info("errorstats").get("errorstat_Unknown") == "count=" + failed_drops:
         codes.remove("Unknown")
+    if has_default_options and "ERR" in codes:
+        errors, hellos = client.info("errorstats")["errorstat_ERR"], client.info("commandstats").get("cmdstat_hello", "0")
+        if int(re.search(r"\d+", errors)[0]) <= int(re.search(r"\d+", hellos)[0]):
+            codes.remove("ERR")
     return "it ends well, but got errors: " + ", ".join(codes) if codes else None
 
 
@@ -150,7 +155,7 @@ def try_program(path, options):
     with running(options) as server:
         failure = execute(path, server.port)
         with contextlib.closing(client_of(server)) as client:
-            failure = failure or hidden_errors(client)
+            failure = failure or hidden_errors(client, has_default_options=path.parent.name == "examples")
             features = features_used(client)
     print("%s: %s" % (path.stem, "FAILED\n" + failure if failure else "works"), flush=True)
     return ["%s %s (%s)" % (title, version, source), job, features, "no: " + reason_in(failure) if failure else "yes"]
