@@ -160,7 +160,7 @@ needs_plain_build='/(script|interpreter|function|embedding|end_to_end|bad_files)
 covered_by_asan() {
     test_commands asan >"$scratch/asan_commands"
     sed -n 's/.*<testcase name="\([^"]*\)".* status="run".*/\1/p' build/asan/junit.xml >"$scratch/asan_passed"
-    test_commands dev | comm -12 - "$scratch/asan_commands" | sed 's/^\[=\[//; s/[] ].*//' |
+    test_commands dev | comm -12 - "$scratch/asan_commands" | cut -d '"' -f 2 |
         grep -Fx -f "$scratch/asan_passed" | grep -Ev "$needs_plain_build" | paste -s -d '|' - | sed 's/.*/^(&)$/'
 }
 

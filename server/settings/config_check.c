@@ -1,13 +1,14 @@
 #include "settings/config_check.h"
 
 #include <errno.h>
-#include <libgen.h>
 #include <netdb.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#include "base/dirname.h"
 
 /** The configuration to check, and the place to report for a setting that was not given. */
 struct check {

@@ -3,11 +3,11 @@
  * This server keeps its working directory, and looks inside `dir` only for a path that does not exist
  * relative to the working directory.
  */
-#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/dirname.h"
 #include "settings/config_place.h"
 
 /* The settings that are paths. For a file that the server creates, only the directory has to exist. */

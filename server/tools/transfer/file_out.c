@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
-#include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/dirname.h"
 #include "bzt_interrupt.h"
 
 enum { PENDING_SIZE = 256 * 1024, CACHED_BYTES_MAX = 16 << 20 };

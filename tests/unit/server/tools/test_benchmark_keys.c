@@ -91,7 +91,8 @@ Test(benchmark_keys, sequential) {
 
 /* All keys are equally likely; the same seed gives the same keys, another one others. */
 Test(benchmark_keys, uniform) {
-    enum { COUNT = 1000, DRAWS = 1000000 };
+    constexpr int COUNT = 1000;
+    constexpr int DRAWS = 1000000;
     static unsigned found[COUNT];
     struct key_source source, same, other;
     key_source_init(&source, KEYS_UNIFORM, COUNT, 0, 5, 0);
