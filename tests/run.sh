@@ -49,7 +49,7 @@ tmux command -v tmux
 util-linux command -v unshare && command -v setpriv
 mount command -v mount
 clang-22 command -v clang-22
-libclang-rt-22-dev test -f \$(clang-22 -print-file-name=libclang_rt.tsan-\$(uname -m).a)
+libclang-rt-22-dev test -f \"\$(clang-22 -print-file-name=libclang_rt.tsan-\$(uname -m).a)\"
 llvm-22 command -v llvm-symbolizer-22
 lld command -v ld.lld
 clang-format command -v clang-format
