@@ -27,7 +27,7 @@ set(oldest_compiler_GNU 16)
 set(oldest_compiler_Clang 22)
 if(CMAKE_C_COMPILER_VERSION VERSION_LESS "${oldest_compiler_${CMAKE_C_COMPILER_ID}}")
     message(FATAL_ERROR "BlitzDB needs GCC ${oldest_compiler_GNU} or Clang ${oldest_compiler_Clang}, but ${CMAKE_C_COMPILER} "
-                        "has version ${CMAKE_C_COMPILER_VERSION}. Name a newer compiler in CC, and use a new build folder.")
+                        "has version ${CMAKE_C_COMPILER_VERSION}. Name a newer one in CC, and use a new build folder. See docs/packaging.md.")
 endif()
 
 # The sources are C23 without the compiler's extensions, while the public headers also work in C11 and C++11. Everything

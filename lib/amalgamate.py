@@ -40,7 +40,7 @@ Token = tuple[str, str]
 HEADER_HEAD = """\
 /* BlitzDB {version}: the public headers in one file. Compile blitzdb.c, which belongs to it, with your program:
  *
- *     cc app.c blitzdb.c -pthread
+ *     cc -std=c23 app.c blitzdb.c -pthread
  *
  * This file is generated; its parts are in include/blitzdb/ of BlitzDB.
  *

@@ -4,6 +4,7 @@ set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_C_COMPILER clang-22)
 set(CMAKE_C_COMPILER_TARGET aarch64-linux-gnu)
+set(CMAKE_C_COMPILER_EXTERNAL_TOOLCHAIN /usr) # The cross gcc there has the start files and libgcc.
 
 # CMake's own trial projects are told, too.
 set(CMAKE_TRY_COMPILE_PLATFORM_VARIABLES BLITZDB_ARM64_SYSROOT)

@@ -91,7 +91,7 @@ run_tests() {
     [ "$bad" = 0 ]
 }
 
-if install_missing "$needed" && make_sysroot && configure_and_build && check_instructions; then
+if require_cmake && install_missing "$needed" && make_sysroot && configure_and_build && check_instructions; then
     run_tests
 else
     echo "0 passed, 1 failed"

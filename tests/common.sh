@@ -19,14 +19,20 @@ luajit_package() {
 # require_version NAME OLDEST FOUND: fails with a message unless the version FOUND is at least OLDEST.
 require_version() {
     printf '%s\n' "$2" "$3" | sort -C -V && return
-    echo "BlitzDB needs $1 $2 or later in the PATH, and has found ${3:-none}. conda-forge has it if Debian's is older." >&2
+    echo "BlitzDB needs $1 $2 or later in the PATH, and has found ${3:-none}. See docs/packaging.md." >&2
     return 1
 }
 
 # Debian's compiler and CMake may be too old, so they are not installed with the other packages.
 require_toolchain() {
-    require_version GCC 16 "$("${CC:-cc}" -dumpfullversion -dumpversion)" &&
-        require_version CMake 4.4 "$(cmake --version | sed -n 's/^cmake version //p')"
+    case $(${CC:-cc} --version) in
+    *clang*) require_version Clang 22 "$(${CC:-cc} -dumpversion)" ;;
+    *) require_version GCC 16 "$(${CC:-cc} -dumpfullversion)" ;;
+    esac && require_cmake
+}
+
+require_cmake() {
+    require_version CMake 4.4 "$(cmake --version | sed -n 's/^cmake version //p')"
 }
 
 # What a build with every feature needs beside the toolchain and libraft, as a list for missing_packages.

@@ -72,8 +72,7 @@ BZD_WITH_AES static inline unsigned bzd_block_matches(bzd_block block, const voi
 #define BZD_BLOCK_INSERT(block, from, place)                                                                 \
     __asm__("pinsrb %2, %1, %0" : "+x"(block) : "m"(*(from)), "i"(place))
 
-#elif defined(__aarch64__) && defined(__linux__) && defined(__GNUC__) && !defined(__clang__)
-/* clang has a different name for this target feature and is untested here, so clang builds use SipHash. */
+#elif defined(__aarch64__) && defined(__linux__)
 #define BZD_HAS_BLOCKS 1
 #define BZD_WITH_AES __attribute__((target("+crypto")))
 #include <arm_neon.h>

@@ -1,6 +1,6 @@
 # A project of somebody else's. It takes BlitzDB in as a subdirectory (BLITZDB_SOURCE_DIR) or fetches it
 # (BLITZDB_REPOSITORY); otherwise BlitzDB is installed.
-cmake_minimum_required(VERSION 4.4)
+cmake_minimum_required(VERSION 3.21)
 project(consumer LANGUAGES C)
 
 set(BLITZDB_WANTED 0.1 CACHE STRING "Version to find")
