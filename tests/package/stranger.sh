@@ -46,7 +46,7 @@ add_toolchain() {
     micromamba create -y -q -p "$1/opt/toolchain" --relocate-prefix /opt/toolchain -c conda-forge gcc=16 cmake=4.4 </dev/null
     printf '#!/bin/sh\nexec /opt/toolchain/bin/gcc --sysroot=/ "$@"\n' >"$1/usr/local/bin/cc"
     chmod +x "$1/usr/local/bin/cc"
-    ln -s /opt/toolchain/bin/cmake "$1/usr/local/bin"
+    ln -s /opt/toolchain/bin/cmake /opt/toolchain/bin/gcc-ar /opt/toolchain/bin/gcc-ranlib "$1/usr/local/bin"
 }
 
 enter() {
