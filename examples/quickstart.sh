@@ -82,7 +82,7 @@ build() {
     done
     pkg-config --exists libsodium 2>/dev/null && has_server=ON || has_server=OFF
     [ -z "$missing" ] && is_complete=ON || is_complete=OFF
-    echo "The first build takes about six minutes on two cores, half of them to optimize the server with a profile."
+    echo "The first build takes about eight minutes on two cores, half of them to optimize the server with a profile."
     if ! run_cmake; then
         tail -n 40 "$work/build.log"
         grep -q 'could not be optimized' "$work/build.log" || fail "the build failed"

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Compiles the C++ binding's test as C++17, which released programs use, and as C++23 without exceptions, and its example, and runs them:
+# Compiles the C++ binding's tests and its example, and runs them. Most tests use C++17, as released programs do:
 # test_cpp.sh CXX LIBRARY FLAGS INCLUDE_DIR...
 set -eu
 compiler=$1
@@ -28,8 +28,8 @@ build() {
 
 build with_exceptions test_blitzdb.cc -std=c++17
 build without_exceptions test_blitzdb.cc -std=c++23 -fno-exceptions -fno-rtti
-build collections test_collections.cc -std=c++23 -fno-exceptions
-build operations test_operations.cc -std=c++23
+build collections test_collections.cc -std=c++17 -fno-exceptions
+build operations test_operations.cc -std=c++17
 build example example.cc -std=c++23
 for program in with_exceptions without_exceptions; do
     mkdir "$work/$program.db"
