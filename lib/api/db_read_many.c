@@ -2,7 +2,7 @@
 #include "api/db_read.h"
 #include "base/prefetch.h"
 #include "store/compression.h"
-#include "types/value_prefetch.h"
+#include "types/value_lookup.h"
 
 /** Look-ups whose memory is loaded together: what they need fits the first-level cache. */
 enum { PROBES_MAX = 64 };

@@ -5,7 +5,7 @@
 
 #include "collections/rank_range.h"
 #include "types/integer_set.h"
-#include "types/type_sorted_set.h"
+#include "types/value_lookup.h"
 #include "types/value_replay.h"
 
 enum { ENOUGH = 1 };              /* ends an iteration early; it is not a status */
@@ -46,42 +46,80 @@ static int unite(void *user, const blitzdb_element *element, uint32_t hash) {
     return status;
 }
 
-static const blitzdb_element *find_in(const struct bzd_value *value, struct bzd_slice name,
-                                      struct bzd_found *found) {
-    return value->type == &bzd_type_sorted_set ? bzd_sorted_set_look_up(value->trees, name, found)
-                                               : bzd_value_find(value, name, 0, found);
+/**
+ * Returns true if a source has a member or, for a difference, if it lacks the member. `other` is the source's
+ * element, or NULL. It also aggregates the member's scores.
+ */
+static bool passes_source(const struct bzd_combination *job, size_t index, const blitzdb_element *other,
+                          blitzdb_element *member) {
+    if (other != NULL)
+        member->score = aggregate(job, member->score, score_in(job, &job->sources[index], other));
+    return (other != NULL) == (job->options.kind == BLITZDB_INTERSECTION);
 }
 
-/**
- * Returns true if all sources that are not skipped have a member or, for a difference, if none of them has
- * it. It also aggregates the member's scores.
- */
+/** Returns true if a member passes all sources that are not skipped. */
 static bool belongs_to_result(const struct bzd_combination *job, blitzdb_element *member) {
     for (size_t i = job->skipped; i < job->count; i++) {
         struct bzd_found found;
-        const blitzdb_element *other = find_in(job->sources[i].value, bzd_element_name(member), &found);
-        if ((other != NULL) != (job->options.kind == BLITZDB_INTERSECTION))
+        if (!passes_source(job, i,
+                           bzd_value_look_up(job->sources[i].value, bzd_element_name(member), 0, &found),
+                           member))
             return false;
-        if (other != NULL)
-            member->score = aggregate(job, member->score, score_in(job, &job->sources[i], other));
     }
     if (!bzd_value_has_scores(job->result))
         member->score = 0;
     return true;
 }
 
-/** Adds a member of the first source to the result if it belongs there. */
-static int sift(void *user, const blitzdb_element *element) {
-    struct bzd_combination *job = user;
-    job->visits += 1 + element->size / BYTES_PER_MEMBER;
-    if (job->visits_max != 0 && job->visits > job->visits_max)
-        return BLITZDB_TOO_LARGE;
-    blitzdb_element member = {
+/** Returns an element of the first source with its weighted score. */
+static blitzdb_element candidate_of(const struct bzd_combination *job, const blitzdb_element *element) {
+    return (blitzdb_element){
         .data = element->data, .size = element->size, .score = or_zero(score_in(job, job->sources, element))};
-    if (!belongs_to_result(job, &member))
+}
+
+/** Counts the visit of a member. Returns false if the job has exceeded `visits_max`. */
+static bool count_visit(struct bzd_combination *job, const blitzdb_element *element) {
+    job->visits += 1 + element->size / BYTES_PER_MEMBER;
+    return job->visits_max == 0 || job->visits <= job->visits_max;
+}
+
+static int add_if_it_belongs(struct bzd_combination *job, blitzdb_element *member) {
+    if (!belongs_to_result(job, member))
         return 0;
-    const int status = wants_members(job) ? bzd_members_append(&job->members, &member) : BLITZDB_OK;
+    const int status = wants_members(job) ? bzd_members_append(&job->members, member) : BLITZDB_OK;
     return status == BLITZDB_OK && ++job->length == job->options.limit ? ENOUGH : status;
+}
+
+/** Adds a member of the first source to the result if it belongs there. */
+static int sift(void *job, const blitzdb_element *element) {
+    blitzdb_element member = candidate_of(job, element);
+    return count_visit(job, element) ? add_if_it_belongs(job, &member) : BLITZDB_TOO_LARGE;
+}
+
+/** Works like sift() for a run of members, and looks them up in the second source in batches. */
+static int sift_in_batches(struct bzd_combination *job, struct bzd_rank_range run) {
+    const struct bzd_value *first = job->sources->value;
+    struct bzd_decoded batch[BZD_PREFETCH_BATCH_MAX];
+    blitzdb_element others[BZD_PREFETCH_BATCH_MAX];
+    struct bzd_place place;
+    int answer = 0;
+    job->skipped = 2;
+    bzd_place_at_rank(&place, first->trees, run.rank);
+    for (size_t size; (size = bzd_batch_size(run.count)) > 0 && answer == 0; run.count -= size) {
+        for (size_t i = 0; i < size; i++, (void)bzd_place_step(&place, false)) {
+            first->type->decode(bzd_place_item(&place), &batch[i]);
+            if (!count_visit(job, &batch[i].element))
+                return BLITZDB_TOO_LARGE;
+            others[i] = (blitzdb_element){.data = batch[i].element.data, .size = batch[i].element.size};
+        }
+        const uint32_t present = bzd_value_look_up_batch(job->sources[1].value, others, size, 0);
+        for (size_t i = 0; i < size && answer == 0; i++) {
+            blitzdb_element member = candidate_of(job, &batch[i].element);
+            if (passes_source(job, 1, (present >> i & 1) != 0 ? &others[i] : NULL, &member))
+                answer = add_if_it_belongs(job, &member);
+        }
+    }
+    return answer;
 }
 
 /**
@@ -96,7 +134,7 @@ static int sift_all(struct bzd_combination *job) {
     const bool scatters = job->options.limit != 0 && !wants_members(job);
     const uint64_t scattered = job->options.limit <= LONG_RUN ? SHORT_RUN : LONG_RUN;
     const uint64_t length = scatters ? scattered : count + 1, runs = (count + length - 1) / length;
-    const bool prefetches = job->count > 1 && bzd_limit_allows_prefetch(job->options.limit);
+    const bool is_batched = job->count > 1 && bzd_limit_allows_prefetch(job->options.limit);
     int answer = 0;
     /* Each pass takes the runs halfway between those of the earlier passes, so no large gap stays unvisited.
      */
@@ -104,8 +142,7 @@ static int sift_all(struct bzd_combination *job) {
         for (uint64_t i = gap - 1; i < runs && answer == 0; i += 2 * gap) {
             struct bzd_rank_range run = {.rank = i * length};
             run.count = count - run.rank < length ? count - run.rank : length;
-            answer = prefetches ? bzd_rank_range_show_for(value, run, job->sources[1].value, sift, job)
-                                : bzd_rank_range_show(value, &run, sift, job);
+            answer = is_batched ? sift_in_batches(job, run) : bzd_rank_range_show(value, &run, sift, job);
         }
     }
     return answer;

@@ -1,8 +1,7 @@
 /** The reading calls of collection.h. */
 #include "collections/rank_range.h"
 #include "collections/reading.h"
-#include "types/type_sorted_set.h"
-#include "types/value_prefetch.h"
+#include "types/value_lookup.h"
 
 const char *blitzdb_type_name(uint32_t type) {
     const struct bzd_type *known = bzd_type_at(type);
@@ -90,6 +89,21 @@ blitzdb_status blitzdb_collection_prefetch(blitzdb *db, const void *key, size_t 
     return BLITZDB_OK;
 }
 
+/** Passes the element with each name to `see`, or NULL if there is none, until `see` returns other than 0. */
+static void show_named(const struct bzd_reading *reading, const blitzdb_element names[], size_t count,
+                       blitzdb_element_fn see, void *user) {
+    blitzdb_element batch[BZD_PREFETCH_BATCH_MAX];
+    for (size_t first = 0; first < count; first += BZD_PREFETCH_BATCH_MAX) {
+        const size_t size = bzd_batch_size(count - first);
+        for (size_t i = 0; i < size; i++)
+            batch[i] = (blitzdb_element){.data = names[first + i].data, .size = names[first + i].size};
+        const uint32_t present = bzd_value_look_up_batch(&reading->value, batch, size, reading->now_ms);
+        for (size_t i = 0; i < size; i++)
+            if (see(user, (present >> i & 1) != 0 ? &batch[i] : NULL) != 0)
+                return;
+    }
+}
+
 blitzdb_status blitzdb_collection_find(blitzdb *db, const void *key, size_t key_size, uint32_t type,
                                        size_t count, const blitzdb_element names[], blitzdb_element_fn see,
                                        void *user) {
@@ -104,15 +118,10 @@ blitzdb_status blitzdb_collection_find(blitzdb *db, const void *key, size_t key_
         status = BLITZDB_WRONG_TYPE;
     if (count > 1 || db->scope != NULL)
         bzd_reading_expect(&reading, count);
-    if (count >= BZD_PREFETCH_NAMES_MIN)
-        (void)bzd_value_prefetch_names(&reading.value, names, count);
-    for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
-        const struct bzd_slice name = bzd_element_name(&names[i]);
-        if (see(user, reading.value.type == &bzd_type_sorted_set
-                          ? bzd_sorted_set_look_up(reading.value.trees, name, &found)
-                          : bzd_value_find(&reading.value, name, reading.now_ms, &found)) != 0)
-            break;
-    }
+    if (status == BLITZDB_OK && count == 1)
+        (void)see(user, bzd_value_look_up(&reading.value, bzd_element_name(names), reading.now_ms, &found));
+    else if (status == BLITZDB_OK)
+        show_named(&reading, names, count, see, user);
     bzd_reading_end(&reading);
     return status;
 }

@@ -77,19 +77,3 @@ int bzd_rank_range_show(const struct bzd_value *value, const struct bzd_rank_ran
             return answer;
     }
 }
-
-int bzd_rank_range_show_for(const struct bzd_value *value, struct bzd_rank_range ranks,
-                            const struct bzd_value *searched, blitzdb_element_fn see, void *user) {
-    struct bzd_name_prefetch prefetch;
-    if (!bzd_name_prefetch_begin(&prefetch, searched))
-        return bzd_rank_range_show(value, &ranks, see, user);
-    int answer = 0;
-    for (uint64_t left = ranks.count; left > 0 && answer == 0; left -= ranks.count) {
-        ranks.count = left < BZD_PREFETCH_BATCH_MAX ? left : BZD_PREFETCH_BATCH_MAX;
-        (void)bzd_rank_range_show(value, &ranks, bzd_name_prefetch_add, &prefetch);
-        bzd_name_prefetch_flush(&prefetch);
-        answer = bzd_rank_range_show(value, &ranks, see, user);
-        ranks.rank += ranks.count;
-    }
-    return answer;
-}

@@ -5,7 +5,7 @@
 #ifndef BZD_RANK_RANGE_H
 #define BZD_RANK_RANGE_H
 
-#include "types/value_prefetch.h"
+#include "types/value.h"
 
 /** A range of ranks. Ranks count only the elements that have not expired. */
 struct bzd_rank_range {
@@ -35,12 +35,5 @@ blitzdb_status bzd_rank_range_find(const struct bzd_value *value, const blitzdb_
 /** Passes the elements of a range to `see` until it returns a value other than 0, and returns that value. */
 int bzd_rank_range_show(const struct bzd_value *value, const struct bzd_rank_range *ranks,
                         blitzdb_element_fn see, void *user);
-
-/**
- * Works like bzd_rank_range_show() for a callback that looks each name up in `searched`. If that collection
- * is large, the names are prefetched there in batches. `ranks.backwards` and `ranks.expired` must be 0.
- */
-int bzd_rank_range_show_for(const struct bzd_value *value, struct bzd_rank_range ranks,
-                            const struct bzd_value *searched, blitzdb_element_fn see, void *user);
 
 #endif

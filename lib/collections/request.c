@@ -1,6 +1,6 @@
 #include "collections/request.h"
 
-#include "types/value_prefetch.h"
+#include "types/value_lookup.h"
 #include "write/admit.h"
 #include "write/evict.h"
 

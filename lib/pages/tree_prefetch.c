@@ -10,14 +10,18 @@ void bzd_block_prefetch(const void *block) {
 void bzd_tree_descend(const struct bzd_tree *tree, struct bzd_descent *descents, size_t count) {
     const struct bzd_heap *heap = tree->home.heap;
     const struct bzd_head *root = bzd_heap_head(heap, tree->root);
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; i < count; i++) {
         descents[i].block = root;
+        descents[i].ref = descents[i].parent = tree->root;
+    }
     /* All pages of a tree have the same depth, and a node's `size` is the number of node levels below it. */
     for (unsigned levels = (root->flags & BZD_IS_NODE) != 0 ? root->size + 1u : 0; levels > 0; levels--)
         for (struct bzd_descent *descent = descents; descent < descents + count; descent++) {
             const struct bzd_node *node = descent->block;
             const unsigned slot = bzd_node_last_below(node, descent->key + 1);
-            descent->block = bzd_heap_at(heap, bzd_node_refs(node)[slot]);
+            descent->parent = descent->ref;
+            descent->ref = bzd_node_refs(node)[slot];
+            descent->block = bzd_heap_at(heap, descent->ref);
             bzd_block_prefetch(descent->block);
         }
 }

@@ -3,7 +3,7 @@
  * @brief Prefetches what several searches of a tree will read, so that their cache misses overlap.
  *
  * A single search waits for each block before it knows the address of the next one. These functions move a
- * batch of searches down one level at a time instead. They change nothing, and the searches follow as usual.
+ * batch of searches down one level at a time instead. They change nothing.
  */
 #ifndef BZD_TREE_PREFETCH_H
 #define BZD_TREE_PREFETCH_H
@@ -11,6 +11,11 @@
 #include "pages/place.h"
 
 enum { BZD_PREFETCH_BATCH_MAX = 32 }; /**< the searches whose cache misses overlap */
+
+/** Returns the size of the next batch if `left` searches remain. */
+static inline size_t bzd_batch_size(uint64_t left) {
+    return left < BZD_PREFETCH_BATCH_MAX ? (size_t)left : BZD_PREFETCH_BATCH_MAX;
+}
 
 /**
  * Returns false if a search may end after so few results that most of the prefetched memory would not be
@@ -24,6 +29,8 @@ static inline bool bzd_limit_allows_prefetch(uint64_t limit) {
 struct bzd_descent {
     uint64_t key;      /**< the hash, or the key in an ordered tree */
     const void *block; /**< the node or page that the search has reached */
+    bzd_ref ref;       /**< the reference of `block` */
+    bzd_ref parent;    /**< the node above `block`, or `ref` if there is none */
 };
 
 /** Prefetches the beginning of a block. That covers most of what a search reads first. */

@@ -18,7 +18,7 @@ target_sources(
             load.c
             value_diff.c
             value_load.c
-            value_prefetch.c
+            value_lookup.c
             value_replay.c
             record.c
             string.c)

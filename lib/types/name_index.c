@@ -1,7 +1,6 @@
 #include "types/name_index.h"
 
 #include "pages/tree_bulk.h"
-#include "pages/tree_prefetch.h"
 
 enum {
     HASH_SIZE = 4,
@@ -149,12 +148,86 @@ bool bzd_name_index_find(const struct bzd_tree *trees, struct bzd_slice name, bo
     return false;
 }
 
-bool bzd_name_index_guess_key(const struct bzd_page *page, uint32_t hash, uint64_t *key_out) {
-    struct bzd_place place = {.page = page};
-    if (!match_hash(&place, 0, hash))
+/** Returns true if prefetching the ordered tree pays. It loads whole pages, so the set must be very large. */
+static bool prefetches_members(const struct bzd_tree *trees) {
+    enum { LENGTH_MIN = 256 * 1024 };
+    return bzd_tree_count(trees->home.heap, trees[MEMBERS].root) >= LENGTH_MIN;
+}
+
+static void descend_to_members(const struct bzd_tree *trees, struct bzd_descent *descents, size_t count) {
+    bzd_tree_descend(&trees[MEMBERS], descents, count);
+    if (prefetches_members(trees))
+        for (size_t i = 0; i < count; i++)
+            bzd_page_prefetch(descents[i].block);
+}
+
+/** Returns the first item with a search's hash in the page that the search has reached, or an empty slice. */
+static struct bzd_slice first_match(const struct bzd_descent *descent) {
+    struct bzd_place place; /* A match in one page needs no path. */
+    place.page = descent->block;
+    place.depth = 0;
+    return match_hash(&place, 0, (uint32_t)descent->key) ? index_item(&place) : bzd_slice_of(NULL, 0);
+}
+
+void bzd_name_index_prefetch_members(const struct bzd_tree *trees, struct bzd_descent *descents,
+                                     size_t count) {
+    if (!prefetches_members(trees))
+        return;
+    size_t matched = 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct bzd_slice item = first_match(&descents[i]);
+        if (item.size > 0)
+            descents[matched++].key = key_of_bits(score_bits_of(item));
+    }
+    descend_to_members(trees, descents, matched);
+}
+
+/**
+ * Returns true, and sets the exact score, if a member exists. It first looks for the score that the index has
+ * suggested, below one node of the ordered tree. A complete search follows if hashes have collided, or if the
+ * member is below another node.
+ */
+static bool confirm_member(const struct bzd_tree *trees, bzd_ref node, blitzdb_element *member) {
+    const struct bzd_tree branch = {trees->home, trees[MEMBERS].shape, node};
+    const struct member wanted = member_of_element(member);
+    struct bzd_found found;
+    struct bzd_place *place = &found.places[MEMBERS];
+    /* Without a name, the search stops at the first member with the score, and compares no names. */
+    if (seek_member(place, &branch, (struct member){.bits = wanted.bits}) && has_name(place, wanted.name))
+        member->score = bzd_double_of_bits(member_of(bzd_place_item(place)).bits);
+    else if (bzd_name_index_find(trees, wanted.name, false, &found))
+        member->score = found.it.element.score;
+    else
         return false;
-    *key_out = key_of_bits(score_bits_of(index_item(&place)));
     return true;
+}
+
+uint32_t bzd_name_index_find_batch(const struct bzd_tree *trees, blitzdb_element members[], size_t count) {
+    struct bzd_descent descents[BZD_PREFETCH_BATCH_MAX];
+    uint8_t unconfirmed[BZD_PREFETCH_BATCH_MAX];
+    size_t unconfirmed_count = 0;
+    uint32_t present = 0;
+    for (size_t i = 0; i < count; i++)
+        descents[i].key = bzd_heap_hash(trees->home.heap, bzd_element_name(&members[i]));
+    bzd_tree_prefetch_hashes(&trees[NAME_INDEX], descents, count);
+    for (size_t i = 0; i < count; i++) {
+        const struct bzd_slice item = first_match(&descents[i]);
+        if (item.size == 0)
+            continue;
+        const struct member indexed = decode_item(item);
+        members[i].score = bzd_double_of_bits(indexed.bits);
+        if (indexed.name.size > 0 && bzd_slice_equal(indexed.name, bzd_element_name(&members[i]))) {
+            present |= UINT32_C(1) << i;
+        } else {
+            descents[unconfirmed_count].key = key_of_bits(indexed.bits);
+            unconfirmed[unconfirmed_count++] = (uint8_t)i;
+        }
+    }
+    descend_to_members(trees, descents, unconfirmed_count);
+    for (size_t i = 0; i < unconfirmed_count; i++)
+        present |= (uint32_t)confirm_member(trees, descents[i].parent, &members[unconfirmed[i]])
+                   << unconfirmed[i];
+    return present;
 }
 
 /** The members after `previous`, up to and including `last`. */

@@ -22,6 +22,7 @@
 #ifndef BZD_NAME_INDEX_H
 #define BZD_NAME_INDEX_H
 
+#include "pages/tree_prefetch.h"
 #include "types/load.h"
 #include "types/sorted_set_items.h"
 
@@ -51,10 +52,13 @@ bool bzd_name_index_find(const struct bzd_tree *trees, struct bzd_slice name, bo
 bool bzd_name_index_find_item(const struct bzd_tree *trees, const struct bzd_place *member_place,
                               struct bzd_found *out);
 /**
- * Finds the first item with a hash in a page of the index, without comparing names, and stores the key that
- * its member has in the ordered tree. Returns false if no item has that hash.
+ * Continues a batch of searches that have reached their pages in the index, and prefetches the pages of their
+ * members if the set is very large. It compares no names.
  */
-bool bzd_name_index_guess_key(const struct bzd_page *page, uint32_t hash, uint64_t *key_out);
+void bzd_name_index_prefetch_members(const struct bzd_tree *trees, struct bzd_descent *descents,
+                                     size_t count);
+/** Implements bzd_value_look_up_batch() for a set whose index is worth prefetching. */
+uint32_t bzd_name_index_find_batch(const struct bzd_tree *trees, blitzdb_element members[], size_t count);
 /** Implements `follow` of the type (type.h). */
 void bzd_name_index_follow(const struct bzd_tree *trees, struct bzd_slice item, blitzdb_element *member_out);
 /** Returns the format of an item that has just been found. */

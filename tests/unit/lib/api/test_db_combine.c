@@ -20,6 +20,16 @@ const blitzdb_element *__wrap_bzd_sorted_set_look_up(const struct bzd_tree *tree
     return __real_bzd_sorted_set_look_up(trees, name, found);
 }
 
+uint32_t __real_bzd_name_index_find_batch(const struct bzd_tree *trees, blitzdb_element members[],
+                                          size_t count);
+uint32_t __wrap_bzd_name_index_find_batch(const struct bzd_tree *trees, blitzdb_element members[],
+                                          size_t count);
+uint32_t __wrap_bzd_name_index_find_batch(const struct bzd_tree *trees, blitzdb_element members[],
+                                          size_t count) {
+    searches += (unsigned)count;
+    return __real_bzd_name_index_find_batch(trees, members, count);
+}
+
 int __real_bzd_tree_compare(const struct bzd_tree *tree, const struct bzd_tree *other, bool wants_common,
                             int (*see)(void *user, struct bzd_slice item), void *user);
 int __wrap_bzd_tree_compare(const struct bzd_tree *tree, const struct bzd_tree *other, bool wants_common,

@@ -2,6 +2,7 @@
  * score. */
 #include <math.h>
 
+#include "pages/tree_prefetch.h"
 #include "rng.h"
 #include "tree_fixture.h"
 #include "types/type_sorted_set.h"
@@ -127,6 +128,68 @@ static void take_random_step(unsigned score_count) {
     else
         change(rng_below(&rng, rng_below(&rng, 3) == 0 ? COLLIDING : NAMES - count), count, score_count,
                kind == 1);
+}
+
+/** Adds enough other members for batched lookups. Half of them tie with members of the model. */
+static void add_fillers(unsigned score_count) {
+    enum { FILLERS = 60000, FILLER_SIZE = 16 };
+    static char names[FILLERS][FILLER_SIZE];
+    static blitzdb_element fillers[FILLERS];
+    for (unsigned i = 0; i < FILLERS; i++)
+        fillers[i] = (blitzdb_element){.data = names[i],
+                                       .size = (size_t)sprintf(names[i], "q%u", i),
+                                       .score = i % 2 == 0 ? i / 2 % score_count : i / 64.0};
+    OK(blitzdb_collection_add(db, T("k"), SORTED, FILLERS, fillers, 0, NULL));
+    const struct bzd_value value = value_of("k");
+    cr_assert(bzd_tree_is_worth_prefetching(&value.trees[1]));
+}
+
+static int expect_next(void *user, const blitzdb_element *element) {
+    const blitzdb_element *expected = &model[(*(size_t *)user)++];
+    cr_assert_eq(element != NULL ? element->score : ABSENT, expected->score);
+    cr_assert(element == NULL || bzd_slice_equal(bzd_element_name(element), bzd_element_name(expected)));
+    return 0;
+}
+
+static int count_member(void *count, const blitzdb_element *element) {
+    (void)index_of(element);
+    ++*(size_t *)count;
+    return 0;
+}
+
+/** Intersects the set with all names of the model, whose scores get the weight 0. */
+static size_t count_intersection(void) {
+    const blitzdb_key keys[] = {{T("names"), 0}, {T("k"), 0}};
+    const blitzdb_combine_options options = {sizeof options, .kind = BLITZDB_INTERSECTION, .type = SORTED,
+                                             .weights = (const double[]){0, 1}};
+    size_t count = 0;
+    OK(blitzdb_collection_add(db, T("names"), SET, NAMES, model, 0, NULL));
+    OK(blitzdb_combine(db, 2, keys, &options, count_member, &count, NULL));
+    OK(blitzdb_del(db, T("names")));
+    return count;
+}
+
+/* Each pair of colliding names has both, one or none of its members. */
+Test(name_index, finds_batches_of_members_despite_ties_and_collisions) {
+    static const unsigned score_counts[] = {1, 3, 200, 100000};
+    invent_names(false);
+    for (unsigned run = 0; run < 4; run++) {
+        size_t present = 0, shown = 0;
+        add_fillers(score_counts[run]);
+        for (size_t i = 0; i < NAMES; i++) {
+            const bool is_absent = i < COLLIDING ? i == 2 || i == 5 || i > 5 : i % 3 == 0;
+            model[i].score = is_absent ? ABSENT : (double)rng_below(&rng, score_counts[run]);
+            present += !is_absent;
+            if (!is_absent)
+                OK(blitzdb_collection_add(db, T("k"), SORTED, 1, &model[i], 0, NULL));
+        }
+
+        OK(blitzdb_collection_find(db, T("k"), SORTED, NAMES, model, expect_next, &shown));
+
+        cr_assert_eq(shown, NAMES);
+        cr_assert_eq(count_intersection(), present);
+        OK(blitzdb_del(db, T("k")));
+    }
 }
 
 /* The first call either loads the index in bulk, or is too small for an index. */
