@@ -23,6 +23,7 @@ set(sources
     standard/redis.c
     globals.c
     direct_globals.c
+    long_scripts.c
     invoke.c
     eval.c)
 

@@ -1,10 +1,10 @@
 #include "scripting/invoke.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "base/decimal.h"
 #include "scripting/interpreter.h"
+#include "scripting/long_scripts.h"
 #include "scripting/sandbox.h"
 #include "scripting/values.h"
 
@@ -159,35 +159,6 @@ static void call_with_arguments(lua_State *lua, const struct bzs_call *call, boo
     lua_call(lua, is_function ? 2 : 0, 1);
 }
 
-/*
- * Returns the hash of a script's name for `long_scripts`. A script that turns out to be long on a worker is
- * rolled back and runs again in the job pool. To avoid that waste, a script whose last two runs were long
- * starts in the job pool, until one of its runs is short. The lowest bit of the stored hash is set after the
- * second long run. A collision or a race costs only time.
- */
-
-static uint64_t hash_of_name(const char *name) {
-    const size_t size = strlen(name);
-    uint64_t first = 0, last = 0;
-    if (size >= sizeof(first)) {
-        memcpy(&first, name, sizeof(first));
-        memcpy(&last, name + size - sizeof(last), sizeof(last));
-    } else {
-        memcpy(&first, name, size);
-    }
-    return ((first + 3 * last) * 0x9e3779b97f4a7c15 | 2) & ~UINT64_C(1);
-}
-
-static _Atomic uint64_t *long_script_slot(const struct bzs_call *call, uint64_t hash) {
-    return &call->server->scripts->long_scripts[(hash >> 48) % BZS_LONG_SCRIPT_SLOTS];
-}
-
-static void note_duration(_Atomic uint64_t *slot, uint64_t hash, bool is_long) {
-    const bool was_long = (*slot | 1) == (hash | 1);
-    if (is_long || was_long)
-        *slot = is_long ? hash | was_long : 0;
-}
-
 static unsigned execution_flags(unsigned flags, bool is_function) {
     return (flags & BZS_SCRIPT_UNDECLARED ? 0U : BZS_EXECUTION_DECLARED) |
            (flags & BZS_SCRIPT_NO_WRITES ? BZS_EXECUTION_NO_WRITES : 0U) |
@@ -214,13 +185,12 @@ static bool invoke(lua_State *lua, struct bzs_call *call, void *context) {
     run->execution = bzs_execution_begin(call, execution_flags(task->target.flags, invocation->is_function));
     if (run->execution == NULL)
         return false;
-    const uint64_t hash = hash_of_name(task->target.name);
-    _Atomic uint64_t *slot = long_script_slot(call, hash);
-    if (*slot == (hash | 1) && bzs_execution_offload_at_once(run->execution))
+    const uint64_t name_hash = bzs_long_scripts_hash(task->target.name);
+    if (bzs_long_scripts_offload(call, run->execution, name_hash))
         return false;
     call_with_arguments(lua, call, invocation->is_function);
     bzs_lua_reply(lua, call->reply);
-    note_duration(slot, hash, run->execution->run.is_long);
+    bzs_long_scripts_note(call, run->execution, name_hash);
     return true;
 }
 

@@ -33,7 +33,7 @@ struct bzs_scripts {
     _Atomic size_t interpreter_bytes;
     /** This callback is set when an interpreter is created, so that this module does not depend on Lua. */
     void (*_Atomic destroy_interpreter)(struct bzs_interpreter *interpreter);
-    /** A hash table of the scripts whose last runs were long; see invoke.c. */
+    /** A hash table of the scripts whose last runs were long; see long_scripts.h. */
     _Atomic uint64_t long_scripts[BZS_LONG_SCRIPT_SLOTS];
     struct bzs_idle {
         _Alignas(64) _Atomic(struct bzs_interpreter *) interpreters[BZS_IDLE_MAX];

@@ -29,11 +29,14 @@ struct bzs_execution *bzs_execution_begin(struct bzs_call *call, unsigned flags)
 
 /**
  * Moves a script that has just begun to the job pool, unless it is part of an EXEC or cannot be offloaded. If
- * this returns true, the handler must return at once.
+ * this returns true, the handler must return at once. Unless `conflict_key` is 0, the script then waits for
+ * the older scripts with that key (session/shared/offloaded_scripts.h).
  */
-static inline bool bzs_execution_offload_at_once(struct bzs_execution *execution) {
-    return execution->may_offload && execution->queue == NULL &&
-           bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD);
+static inline bool bzs_execution_offload_at_once(struct bzs_execution *execution, uint64_t conflict_key) {
+    if (!execution->may_offload || execution->queue != NULL)
+        return false;
+    execution->script.conflict_key = conflict_key;
+    return bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD);
 }
 
 /**

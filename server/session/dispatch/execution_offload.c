@@ -48,6 +48,7 @@ static void destroy(struct script_job *script_job) {
 static void run(struct bzs_job *job) {
     struct script_job *script_job = BZS_LINK_OWNER(job, struct script_job, job);
     struct bzs_background *background = script_job->background;
+    bzs_offloaded_scripts_await_turn(background->worker->server, &script_job->script);
     bzs_proxy_session_run(background, execute);
     destroy(script_job);
     bzs_background_complete(background);
@@ -63,6 +64,7 @@ static struct script_job *create(const struct bzs_execution *execution, struct b
     *script_job =
         (struct script_job){.job.run = run,
                             .script = {.since_ms = session->worker->tick_ms,
+                                       .conflict_key = execution->script.conflict_key,
                                        .is_function = (execution->script.flags & BZS_EXECUTION_FUNCTION) != 0,
                                        .is_command = (traits & BZS_RUNS_SCRIPT) == 0,
                                        .wrote = execution->script.wrote},

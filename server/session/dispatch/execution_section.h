@@ -88,7 +88,8 @@ struct bzs_execution {
     struct bzs_execution_script {
         const struct bzs_slice *argv;
         size_t argc;
-        unsigned flags; /**< ::bzs_execution_flags */
+        unsigned flags;        /**< ::bzs_execution_flags */
+        uint64_t conflict_key; /**< See session/shared/offloaded_scripts.h. */
         bool runs, wrote;
         bool is_aborted;      /**< The script must end, but cannot be rolled back. */
         uint64_t error_count; /**< The number of the script's commands that failed or were rejected. */

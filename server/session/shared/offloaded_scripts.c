@@ -43,6 +43,34 @@ void bzs_offloaded_scripts_await_removal(struct bzs_offloaded_scripts *scripts, 
     pthread_mutex_unlock(&scripts->mutex);
 }
 
+/** Returns true if a script should still wait for an older one. The caller holds the mutex. */
+static bool must_wait(struct bzs_server *server, const struct bzs_offloaded_script *script, int64_t now_ms) {
+    const struct bzs_link *all = &server->offloaded_scripts.all;
+    const int64_t age_max_ms = server->config->script_time_limit_ms / 5;
+    bool is_older = true, has_predecessor = false;
+    size_t count = 0;
+    for (struct bzs_link *link = all->next; link != all; link = link->next) {
+        const struct bzs_offloaded_script *other = BZS_LINK_OWNER(link, struct bzs_offloaded_script, link);
+        if (++count > BZS_JOB_SCRIPTS_MAX)
+            return false;
+        is_older &= other != script;
+        has_predecessor |=
+            is_older && other->conflict_key == script->conflict_key && now_ms - other->since_ms < age_max_ms;
+    }
+    return has_predecessor && !script->is_killed && !server->stopping;
+}
+
+void bzs_offloaded_scripts_await_turn(struct bzs_server *server, const struct bzs_offloaded_script *script) {
+    enum { POLL_MS = 20 };
+    struct bzs_offloaded_scripts *scripts = &server->offloaded_scripts;
+    if (script->conflict_key == 0)
+        return;
+    pthread_mutex_lock(&scripts->mutex);
+    for (int64_t now_ms; must_wait(server, script, now_ms = bzs_clock_ms(CLOCK_MONOTONIC));)
+        bzs_timed_wait(&scripts->removed, &scripts->mutex, now_ms + POLL_MS);
+    pthread_mutex_unlock(&scripts->mutex);
+}
+
 static uint64_t hash_of(const struct bzs_server *server, const blitzdb_key *key) {
     return bzs_hash(&server->hash_key, key->data, key->size) + key->keyspace;
 }

@@ -5,6 +5,8 @@
  * An offloaded script restarts when another client changes one of its keys. To make sure that it ends, it
  * then claims the keys that it has used. Writers of those keys wait, and are refused once the script is older
  * than `lua-time-limit`. Claims are advisory: a writer that misses one only causes another restart.
+ *
+ * Scripts that would probably restart each other have the same *conflict key*, and run one after another.
  */
 #ifndef BLITZDB_SERVER_OFFLOADED_SCRIPTS_H
 #define BLITZDB_SERVER_OFFLOADED_SCRIPTS_H
@@ -29,7 +31,8 @@ enum bzs_claim {
 /** An offloaded script, transaction or large command. Only its own thread changes it, under the mutex. */
 struct bzs_offloaded_script {
     struct bzs_link link;
-    int64_t since_ms; /**< when the script was offloaded, on the monotonic clock */
+    int64_t since_ms;      /**< when the script was offloaded, on the monotonic clock */
+    uint64_t conflict_key; /**< 0 if the script has none */
     enum bzs_claim claim;
     /* As an exception, the next two fields need no mutex until a claim lets other threads read them. */
     struct bzs_hash_set used_keys;
@@ -75,6 +78,13 @@ void bzs_offloaded_scripts_remove(struct bzs_server *server, struct bzs_offloade
 
 /** Waits until a script is removed or CLOCK_MONOTONIC reaches `until_ns`. */
 void bzs_offloaded_scripts_await_removal(struct bzs_offloaded_scripts *scripts, int64_t until_ns);
+
+/**
+ * Waits until the older scripts with the same conflict key have ended. An older script may be endless, so it
+ * is ignored once its age is a fifth of `lua-time-limit`, or at once if that limit is 0. The wait also ends
+ * if the script is killed, if the server stops, or if another script needs the thread.
+ */
+void bzs_offloaded_scripts_await_turn(struct bzs_server *server, const struct bzs_offloaded_script *script);
 
 /** Notes keys that a script uses. If `keys` is NULL or memory is short, it counts as using all keys. */
 void bzs_offloaded_scripts_note_keys(struct bzs_server *server, struct bzs_offloaded_script *script,

@@ -171,6 +171,48 @@ def check_long_script_runs_once(program):
         expect(client.ask("GET", "k") == b"6", "each call has written once")
 
 
+def check_long_writers_take_turns(program):
+    """The function increments a key, and then computes. A call that does not wait for its turn overtakes the first."""
+    code = """#!lua name=turns
+    redis.register_function('spin', function(keys, args)
+        local count = redis.call('incr', args[2] or keys[1])
+        local begin = os.clock()
+        while os.clock() < begin + args[1] do end
+        return count
+    end)"""
+    with stopped_at_end(ServerProcess(program, "--threads", "1", "--busy-reply-threshold", "3000000")) as server:
+        client = Client(server)
+        client.ask("FUNCTION", "LOAD", code)
+
+        def start(key, *args):
+            caller = Client(server)
+            caller.ask("PING")
+            caller.connection.sendall(encode("FCALL", "spin", 1, key, *args))
+            client.ask("PING")  # The server's only thread has then read the call too.
+            return caller
+
+        def call(key, *args):
+            return client.ask("FCALL", "spin", 1, key, "0.02", *args)
+
+        expect([call("warm-up"), call("warm-up")] == [1, 2], "the function is known to be long")
+        callers = [start("early", "100000")]
+        expect(call("early", "a") == 1, "no call waits before the first conflict")
+        restarted = start("contested", "0.1")
+        while not select.select([restarted.connection], [], [], 0)[0]:
+            client.ask("INCR", "contested")
+        first = start("k", "0.3")
+        counts = [call("k"), first.read()]
+        expect(counts == [2, 1], "the second call waits for the first: %r" % counts)
+
+        callers.append(start("endless", "100000"))
+        expect(call("other") == 1, "a call on another key does not wait")
+        client.ask("CONFIG", "SET", "busy-reply-threshold", "100")
+        expect(call("endless", "b") == 1, "the wait for an endless call is limited")
+        client.ask("CONFIG", "SET", "busy-reply-threshold", "3000000")
+        callers += [start("endless", "0", "c%d" % i) for i in range(62)]
+        expect(call("other") == 2, "waiting calls do not keep all 64 threads from another call")
+
+
 def case_waiting_answers_at_once(_, client):
     script = "return {redis.call('wait', 1, 0), redis.call('waitaof', 0, 1, 0)}"
     expect(client.ask("EVAL", script, 0) == [0, [0, 0]], "as in a transaction")
@@ -338,6 +380,7 @@ def main():
         with stopped_at_end(ServerProcess(sys.argv[1], "--threads", "2")) as server:
             case(server, Client(server))
     check_long_script_runs_once(sys.argv[1])
+    check_long_writers_take_turns(sys.argv[1])
     check_turned_off(sys.argv[1])
     check_overhead_is_bounded(sys.argv[1])
 

@@ -180,7 +180,7 @@ static void run_reading_script(struct bzs_call *call) {
     const struct bzs_slice exists[] = {{"exists", 6}, {key, pause_case->key_size}};
     struct bzs_slice answer;
     struct bzs_execution *execution = bzs_execution_begin(call, 0);
-    if (bzs_execution_offload_at_once(execution))
+    if (bzs_execution_offload_at_once(execution, 0))
         return;
     execution->run.is_long = true;
     pauses = 0; /* The rollback on the worker may have counted as one. */
