@@ -5,13 +5,23 @@
 #include "catalog/key_search.h"
 #include "commands/long.h"
 #include "session/dispatch/offload.h"
+#include "settings/config_events.h"
+
+/**
+ * Returns true if the sources must be counted as hits and misses before the library runs. Their `keymiss`
+ * events then precede the target's `new` event, as in Redis.
+ */
+static bool counts_sources_first(const struct bzs_call *call) {
+    return (call->command->flags & BZS_WRITE) != 0 &&
+           (call->server->config->notify_events & BZS_EVENTS_KEY_MISS) != 0;
+}
 
 /**
  * Returns true if the handler first tries the call on the worker. A Raft group needs to know in advance
  * whether a write is long, because it replicates such a write in pieces.
  */
 static bool is_tried_inline(const struct bzs_call *call) {
-    return bzs_call_may_suspend(call) &&
+    return bzs_call_may_suspend(call) && !counts_sources_first(call) &&
            ((call->command->flags & BZS_WRITE) == 0 || call->server->group == NULL);
 }
 
@@ -27,19 +37,34 @@ static void count_sources(const struct bzs_call *call, const struct bzs_combinat
         bzs_data_looked_up(call, call->argv[combination->first + i], types[i] != BLITZDB_TYPE_NONE);
 }
 
+/** Looks up and counts the source keys, up to the first one that has the wrong type. */
+static void look_up_sources(struct bzs_call *call, const struct bzs_combination *combination) {
+    for (size_t i = 0; i < combination->count; i++) {
+        const struct bzs_slice key = call->argv[combination->first + i];
+        const uint32_t type = bzs_data_type(call, key);
+        bzs_data_looked_up(call, key, type != BLITZDB_TYPE_NONE);
+        if (type != BLITZDB_TYPE_NONE && type != BLITZDB_TYPE_SET && type != combination->options.type)
+            return;
+    }
+}
+
 /** Computes the result and replies, unless it offloads the call. `types` has room for each source. */
 static void combine(struct bzs_call *call, const struct bzs_combination *combination,
                     const blitzdb_key sources[], uint32_t types[]) {
     const blitzdb_element_fn see = combination->result == BZS_COMBINED_SHOWN ? bzs_listing_add : NULL;
     const blitzdb_key target = bzs_data_key(call, 1);
+    const bool counts_first = counts_sources_first(call);
     blitzdb_combine_options options = combination->options;
     blitzdb_outcome outcome = {0};
     struct bzs_listing listing;
 
     options.struct_size = sizeof(options);
     options.target = combination->result == BZS_COMBINED_STORED ? &target : NULL;
-    options.work_max = is_tried_inline(call) ? BZS_LONG_ELEMENTS : 0;
-    options.types_out = types;
+    /* The setting may have changed meanwhile, and an offloaded call would count its sources again. */
+    options.work_max = !counts_first && is_tried_inline(call) ? BZS_LONG_ELEMENTS : 0;
+    options.types_out = counts_first ? NULL : types;
+    if (counts_first)
+        look_up_sources(call, combination);
     for (size_t i = 0; i < combination->count; i++)
         types[i] = not_examined;
     bzs_listing_begin(&listing, call, combination->shape, &outcome.length);

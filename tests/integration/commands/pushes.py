@@ -569,12 +569,15 @@ def misses_precede_a_new_key(server):
     listener, writer = Connection(server, 3), Connection(server)
     writer.ask("CONFIG", "SET", "notify-keyspace-events", "Emn")
     writer.ask("SET", "bits:source", "x")
+    writer.ask("SADD", "bits:members", "x")
     listener.ask("PSUBSCRIBE", "__keyevent@0__:*")
     writer.ask("BITOP", "OR", "bits:target", "bits:source", "bits:absent")
     writer.ask("PFMERGE", "bits:union")
     writer.ask("SET", "bits:compared", "v", "IFNE", "x", "GET")
-    events = [listener.read()[2].split(b":")[1] for _ in range(6)]
-    expect(events == [b"keymiss", b"new"] * 3, "the order of the events: %r" % events)
+    writer.ask("SUNIONSTORE", "bits:set", "bits:members", "bits:absent")
+    writer.ask("ZDIFFSTORE", "bits:sorted", 2, "bits:members", "bits:absent")
+    events = [listener.read()[2].split(b":")[1] for _ in range(10)]
+    expect(events == [b"keymiss", b"new"] * 5, "the order of the events: %r" % events)
     writer.ask("CONFIG", "SET", "notify-keyspace-events", "")
     for connection in (listener, writer):
         connection.close()
