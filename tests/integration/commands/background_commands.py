@@ -459,6 +459,20 @@ def small_limits_on_large_keys(stage):
     same([client.read() for client in waiting], [None, LONG[:1], LONG, 1, [None] * 4000])
 
 
+def polls_of_a_long_stream(stage):
+    """XREADGROUP needs a pool thread only if many entries are new, even if the group's lag is unknown or wrong."""
+    for key in "whole", "holed":
+        stage.run(*("XADD %s %d f v" % (key, 1 + i) for i in range(len(LONG))))
+        stage.run("XGROUP CREATE %s behind 0" % key, "XGROUP CREATE %s current %d" % (key, len(LONG) - 1))
+    stage.run("XDEL holed 7", "XGROUP CREATE whole idle $", "XGROUP SETID whole behind 1 ENTRIESREAD %d" % len(LONG))
+    with stage.pool_held():
+        waiting = [send(stage.client(), "XREADGROUP GROUP behind c STREAMS %s >" % key) for key in ("whole", "holed")]
+        same(stage.run("XREADGROUP GROUP idle c STREAMS whole >"), None)
+        same(len(stage.run("XREADGROUP GROUP current c STREAMS holed >")[0][1]), 1)
+        expect(all(is_silent(client) for client in waiting), "long deliveries wait for the pool")
+    same([len(client.read()[0][1]) for client in waiting], [len(LONG) - 1] * 2)
+
+
 def near_list_matches(stage):
     """LPOS needs no pool thread if the last match that it returns is near the end at which it starts."""
     stage.own.ask("RPUSH", "list", "x", "x", *LONG, "x")
@@ -606,6 +620,7 @@ IN_ONE_THREAD = [
     few_large_elements,
     restarted_reads,
     small_limits_on_large_keys,
+    polls_of_a_long_stream,
     near_list_matches, many_elements_in_a_small_list, many_elements_in_other_small_keys,
     pipeline_above_the_input_limit,
     limited_intersections,
