@@ -182,6 +182,7 @@ bool bzs_directory_awaits(struct bzs_directory *directory, const char *address) 
 static bool differs(const struct bzs_directory *directory, const struct bzs_group_view *view,
                     struct bzs_difference *difference) {
     int64_t since_ms = bzs_clock_ms(CLOCK_MONOTONIC) - SILENT_TIMEOUTS * directory->config->group.election_ms;
+    const char *first_value = NULL;
     bool has_other_value = false;
     difference->count = 0;
     for (unsigned i = 0; i < view->count; i++) {
@@ -193,7 +194,9 @@ static bool differs(const struct bzs_directory *directory, const struct bzs_grou
             continue;
         difference->members[difference->count].address = view->peers[i].address;
         memcpy(difference->members[difference->count++].value, value, BZS_ANNOUNCED_VALUE_SIZE);
-        has_other_value |= strcmp(value, difference->members[0].value) != 0;
+        if (first_value == NULL)
+            first_value = value;
+        has_other_value |= strcmp(value, first_value) != 0;
     }
     return has_other_value;
 }

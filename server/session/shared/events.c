@@ -11,42 +11,33 @@
 #include "settings/config_events.h"
 #include "sharding/router.h"
 
-/** Publishes `payload` on the channel that consists of `head` and `topic`, unless there is no memory. */
-static void tell_on(struct bzs_server *server, struct bzs_slice head, struct bzs_slice topic,
+/** Publishes `payload` on a channel such as `__keyspace@0__:topic`, unless there is no memory. */
+static void tell_on(struct bzs_server *server, const char *prefix, unsigned keyspace, struct bzs_slice topic,
                     struct bzs_slice payload) {
+    enum { HEAD_SIZE_MAX = sizeof("__keyspace@__:") + BZS_DECIMAL_SIZE };
     char inline_name[256];
-    char *name = inline_name;
-    if (head.size + topic.size > sizeof(inline_name))
-        name = malloc(head.size + topic.size);
+    char *name =
+        HEAD_SIZE_MAX + topic.size > sizeof(inline_name) ? malloc(HEAD_SIZE_MAX + topic.size) : inline_name;
     if (name == NULL)
         return;
-    memcpy(name, head.data, head.size);
+    char *end = stpcpy(name, prefix); /* snprintf() would be much slower. */
+    end = stpcpy(end + bzs_format_integer(keyspace, end), "__:");
     if (topic.size > 0)
-        memcpy(name + head.size, topic.data, topic.size);
-    bzs_publish_post(server, BZS_PUBLISH_EVENT, (struct bzs_slice){name, head.size + topic.size}, payload);
+        end = mempcpy(end, topic.data, topic.size);
+    bzs_publish_post(server, BZS_PUBLISH_EVENT, (struct bzs_slice){name, (size_t)(end - name)}, payload);
     if (name != inline_name)
         free(name);
 }
 
-enum { HEAD_SIZE_MAX = sizeof("__keyspace@__:") + BZS_DECIMAL_SIZE };
-
-/** Writes the beginning of a channel's name, such as `__keyspace@0__:`. snprintf() would be much slower. */
-static struct bzs_slice format_head(const char *prefix, unsigned keyspace, char head_out[HEAD_SIZE_MAX]) {
-    char *end = stpcpy(head_out, prefix);
-    end = stpcpy(end + bzs_format_integer(keyspace, end), "__:");
-    return (struct bzs_slice){head_out, (size_t)(end - head_out)};
-}
-
 static void tell(struct bzs_server *server, const struct bzs_event *event) {
-    char head[HEAD_SIZE_MAX];
     int64_t wanted = atomic_load_explicit(&server->config->notify_events, memory_order_relaxed);
     struct bzs_slice name = {event->name, strlen(event->name)};
     if ((wanted & event->kind) == 0)
         return;
     if ((wanted & BZS_EVENTS_KEYSPACE) != 0)
-        tell_on(server, format_head("__keyspace@", event->keyspace, head), event->key, name);
+        tell_on(server, "__keyspace@", event->keyspace, event->key, name);
     if ((wanted & BZS_EVENTS_KEYEVENT) != 0)
-        tell_on(server, format_head("__keyevent@", event->keyspace, head), name, event->key);
+        tell_on(server, "__keyevent@", event->keyspace, name, event->key);
 }
 
 static bool tracks(struct bzs_server *server) {
