@@ -54,7 +54,7 @@ if(NOT stands_alone AND NOT CMAKE_C_FLAGS MATCHES "(^| )-O")
     target_compile_definitions(blitzdb_internal PRIVATE $<$<CONFIG:>:NDEBUG>)
 endif()
 
-if(blitzdb_tunes_release)
+if(blitzdb_tunes_release AND NOT BLITZDB_PGO_NESTED)
     include(release_size.cmake)
 endif()
 

@@ -61,6 +61,7 @@ add_custom_command(
         ${CMAKE_COMMAND} -Dsource=${PROJECT_SOURCE_DIR} -Dfolder=${folder} -Dgenerator=${CMAKE_GENERATOR}
         -Dc_flags=${CMAKE_C_FLAGS} -Dlinker_flags=${CMAKE_EXE_LINKER_FLAGS_RELEASE} -Dpython=${Python3_EXECUTABLE}
         -Dtraining=${training} -Dprogram=$<TARGET_FILE:blitzdb-server> -Dis_required=${BLITZDB_REQUIRE_FEATURES}
-        -Dmachine_flags=${machine_flags} -P ${CMAKE_CURRENT_SOURCE_DIR}/pgo_build.cmake
+        -Drelease_flags=${CMAKE_C_FLAGS_RELEASE} -Dmachine_flags=${machine_flags}
+        -P ${CMAKE_CURRENT_SOURCE_DIR}/pgo_build.cmake
     COMMENT "Optimizing blitzdb-server with a profile, which takes a few minutes (-DBLITZDB_PGO=OFF skips this)"
     VERBATIM)
