@@ -104,7 +104,13 @@ endif()
 
 # A responder without a database, which shows what the network alone costs.
 add_executable(network_floor network_floor.c floor_server.c)
+target_compile_features(network_floor PRIVATE c_std_23)
 target_compile_definitions(network_floor PRIVATE _GNU_SOURCE)
+
+# A responder with one queue, which is enough for Sidekiq.
+add_executable(queue_floor queue_floor.c floor_server.c)
+target_compile_features(queue_floor PRIVATE c_std_23)
+target_compile_definitions(queue_floor PRIVATE _GNU_SOURCE)
 
 # A responder that also parses commands, looks up their keys and runs their scripts.
 find_package(PkgConfig REQUIRED)
@@ -112,6 +118,7 @@ pkg_check_modules(BENCH_LUA QUIET IMPORTED_TARGET luajit)
 if(BENCH_LUA_FOUND)
     add_executable(work_floor work_floor.c floor_server.c)
     target_link_libraries(work_floor PRIVATE PkgConfig::BENCH_LUA)
+    target_compile_features(work_floor PRIVATE c_std_23)
     target_compile_definitions(work_floor PRIVATE _GNU_SOURCE)
 endif()
 

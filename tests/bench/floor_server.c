@@ -35,6 +35,16 @@ static int open_listener(const char *port) {
     return fd;
 }
 
+void floor_fail(const char *problem) {
+    (void)fprintf(stderr, "floor server: %s\n", problem);
+    _Exit(1);
+}
+
+void floor_send(int client, const char *bytes, size_t size) {
+    if (size > 0 && send(client, bytes, size, MSG_NOSIGNAL) < 0)
+        close(client);
+}
+
 static void serve(int fd, floor_respond_fn *respond) {
     char input[FLOOR_INPUT_SIZE + 1];
     const ssize_t size = read(fd, input, FLOOR_INPUT_SIZE);
@@ -44,9 +54,8 @@ static void serve(int fd, floor_respond_fn *respond) {
     }
     const char *replies;
     input[size] = '\0';
-    const size_t reply_bytes = respond(input, (size_t)size, &replies);
-    if (reply_bytes > 0 && send(fd, replies, reply_bytes, MSG_NOSIGNAL) < 0)
-        close(fd);
+    const size_t reply_bytes = respond(fd, input, (size_t)size, &replies);
+    floor_send(fd, replies, reply_bytes);
 }
 
 int floor_serve(int argc, char *argv[], floor_respond_fn *respond) {

@@ -14,7 +14,7 @@ enum { VALUE_SIZE = 64, REPLY_SIZE = 5 + VALUE_SIZE + 2 };
 /** As many replies as one read can have commands, and the terminator that snprintf() writes. */
 static char replies[FLOOR_INPUT_SIZE * REPLY_SIZE + 1];
 
-static size_t respond(const char *input, size_t size, const char **replies_out) {
+static size_t respond([[maybe_unused]] int client, const char *input, size_t size, const char **replies_out) {
     size_t reply_bytes = 0;
     for (const char *next = input; (next = memchr(next, '*', (size_t)(input + size - next))); next++)
         reply_bytes += REPLY_SIZE;

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --sweep | --stock | --compression | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --vectors | --tls]
+# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --sweep | --stock | --compression | --server | --matrix | --doors | --collections | --scripts | --jobs | --group | --queries | --text | --json | --vectors | --tls]
 #
 # Installs the peers that are missing: Debian's packages, which needs root or sudo, and where micromamba is, the
 # newest Redis and Valkey in build/peers. Builds everything in build/bench, measures the stores in one process and
@@ -10,7 +10,7 @@
 # --group three servers beside etcd and Redis, three minutes; --queries order and indexes beside LMDB and SQLite, one;
 # --text ranked search beside Xapian and FTS5, one; --json documents beside SQLite 3.45 or later, one;
 # --vectors approximate search beside hnswlib, three;
-# --tls the encrypted port beside that of Redis, three;
+# --tls the encrypted port beside that of Redis, three; --jobs BullMQ and Sidekiq beside Redis, four;
 # --sweep workloads of all command families beside Redis, five; --stock GET and SET under redis-benchmark, two;
 # --compression compressed values beside plain ones, seven.
 # Nothing else should run on the machine; the tables say how much of the processors the measured threads really got.
@@ -20,13 +20,13 @@ items=100000,1000000
 recovered=1000000
 wanted=${2:-}
 case $#$wanted in
-1 | 2--sweep | 2--stock | 2--compression | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group | 2--queries | 2--text | 2--json | 2--vectors | 2--tls) ;;
+1 | 2--sweep | 2--stock | 2--compression | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--jobs | 2--group | 2--queries | 2--text | 2--json | 2--vectors | 2--tls) ;;
 2--full)
     items=$items,10000000
     recovered=10000000
     ;;
 *)
-    echo "usage: sh tests/bench/run.sh FOLDER [--full | --sweep | --stock | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --vectors | --tls]" >&2
+    echo "usage: sh tests/bench/run.sh FOLDER [--full | --sweep | --stock | --server | --matrix | --doors | --collections | --scripts | --jobs | --group | --queries | --text | --json | --vectors | --tls]" >&2
     exit 2
     ;;
 esac
@@ -155,6 +155,12 @@ case $wanted in
     /usr/bin/python3 tests/bench/bench_scripts.py --server "$build/bin/blitzdb-server" --redis "$redis" \
         --floor "$build/bin/network_floor" --work-floor "$build/bin/work_floor" >"$results/scripts.md"
     cat "$results/scripts.md"
+    exit
+    ;;
+--jobs)
+    /usr/bin/python3 -B tests/bench/bench_jobs.py --server "$build/bin/blitzdb-server" --redis "$redis" \
+        --queue-floor "$build/bin/queue_floor" >"$results/jobs.md"
+    cat "$results/jobs.md"
     exit
     ;;
 --group)

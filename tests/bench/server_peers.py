@@ -131,6 +131,8 @@ def known_commands(options, threads=1):
         known["floor"] = (Server, [options.floor, "{port}"])
     if getattr(options, "work_floor", None) and threads == 1:
         known["work floor"] = (Server, [options.work_floor, "{port}"])
+    if getattr(options, "queue_floor", None) and threads == 1:
+        known["queue floor"] = (Server, [options.queue_floor, "{port}"])
     return known
 
 

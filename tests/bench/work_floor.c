@@ -8,31 +8,17 @@
  *
  * EVALSHA runs the script of the last SCRIPT LOAD in LuaJIT, without a sandbox, a time limit or a rollback.
  * `redis.call()` makes one lookup, changes nothing, and returns "token" for a GET and 2 for other commands.
- *
- * Each read must hold whole commands, as the reads from redis-benchmark do. */
+ */
 #include <stdbool.h>
 #include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include <lauxlib.h>
 #include <lua.h>
 
-#include "floor_server.h"
+#include "floor_command.h"
 
-enum { SLOT_BITS = 18, SLOT_COUNT = 1 << SLOT_BITS, COMMANDS_MAX = 256, WORDS_MAX = 6, REPLY_SIZE_MAX = 16 };
-
-struct word {
-    const char *data;
-    size_t size;
-};
-
-struct command {
-    struct word words[WORDS_MAX];
-    size_t count;
-    uint64_t hash; /**< the hash of the second word */
-};
+enum { SLOT_BITS = 18, SLOT_COUNT = 1 << SLOT_BITS, COMMANDS_MAX = 256, REPLY_SIZE_MAX = 16 };
 
 struct slot {
     uint64_t hash; /**< 0 in an empty slot */
@@ -46,13 +32,6 @@ static lua_State *lua;
 
 /* These values stay on the Lua stack. */
 enum { KEYS_AT = 1, ARGV_AT, SCRIPT_AT };
-
-static void require(bool holds, const char *problem) {
-    if (holds)
-        return;
-    (void)fprintf(stderr, "work_floor: %s\n", problem);
-    _Exit(1);
-}
 
 /* -- The table --------------------------------------------------------------------------------------- */
 
@@ -94,7 +73,8 @@ static char *run_set(char *to, const struct command *command) {
     struct slot *slot = find(command->hash);
     const struct word value = command->words[2];
     key_count += slot->hash == 0;
-    require(value.size <= sizeof slot->value && key_count < SLOT_COUNT, "the table has no room for a value");
+    floor_require(value.size <= sizeof slot->value && key_count < SLOT_COUNT,
+                  "the table has no room for a value");
     slot->hash = command->hash;
     slot->size = (uint8_t)value.size;
     memcpy(slot->value, value.data, value.size);
@@ -114,8 +94,8 @@ static int call_from_script(lua_State *state) {
 
 static char *run_script_load(char *to, const struct command *command) {
     lua_settop(lua, ARGV_AT);
-    require(luaL_loadbuffer(lua, command->words[2].data, command->words[2].size, "script") == 0,
-            "the script does not compile");
+    floor_require(luaL_loadbuffer(lua, command->words[2].data, command->words[2].size, "script") == 0,
+                  "the script does not compile");
     return put(to, "$1\r\n0\r\n");
 }
 
@@ -126,7 +106,7 @@ static char *run_evalsha(char *to, const struct command *command) {
         lua_rawseti(lua, table, 1);
     }
     lua_pushvalue(lua, SCRIPT_AT);
-    require(lua_pcall(lua, 0, 0, 0) == 0, "the script has failed");
+    floor_require(lua_pcall(lua, 0, 0, 0) == 0, "the script has failed");
     return put(to, ":1\r\n");
 }
 
@@ -141,34 +121,13 @@ static char *run(char *to, const struct command *command) {
 
 /* -- The protocol ------------------------------------------------------------------------------------ */
 
-/** Parses a line such as `$5`, and returns the start of the next line. */
-static const char *parse_length(const char *at, size_t *length_out) {
-    size_t length = 0;
-    for (at++; *at >= '0' && *at <= '9'; at++)
-        length = 10 * length + (size_t)(*at - '0');
-    *length_out = length;
-    return at + 2;
-}
-
-static const char *parse_command(const char *at, const char *end, struct command *command) {
-    at = parse_length(at, &command->count);
-    require(command->count > 0 && command->count <= WORDS_MAX, "a command has too many arguments");
-    for (struct word *word = command->words; word < command->words + command->count; word++) {
-        require(at < end, "a read ends within a command");
-        word->data = parse_length(at, &word->size);
-        at = word->data + word->size + 2;
-    }
-    require(at <= end, "a read ends within a command");
-    return at;
-}
-
 /** Parses all commands before it runs the first, so that their cache misses overlap. */
-static size_t respond(const char *input, size_t size, const char **replies_out) {
+static size_t respond([[maybe_unused]] int client, const char *input, size_t size, const char **replies_out) {
     static struct command commands[COMMANDS_MAX];
     static char replies[COMMANDS_MAX * REPLY_SIZE_MAX];
     struct command *last = commands;
     for (const char *at = input; at < input + size; last++) {
-        require(last < commands + COMMANDS_MAX, "a read has too many commands");
+        floor_require(last < commands + COMMANDS_MAX, "a read has too many commands");
         at = parse_command(at, input + size, last);
         last->hash = hash_of(last->words[last->count > 1]);
         __builtin_prefetch(home_of(last->hash));
@@ -182,7 +141,7 @@ static size_t respond(const char *input, size_t size, const char **replies_out) 
 
 int main(int argc, char *argv[]) {
     lua = luaL_newstate();
-    require(lua != NULL, "there is no memory for Lua");
+    floor_require(lua != NULL, "there is no memory for Lua");
     lua_newtable(lua);
     lua_pushcfunction(lua, call_from_script);
     lua_setfield(lua, -2, "call");
