@@ -31,8 +31,8 @@ endfunction()
 # Both builds use the same folder, because gcc looks for each profile next to its object file. They use GNU ld, because
 # lld cannot run the link-time optimizer of gcc.
 #
-# BLITZDB_PGO_NESTED turns off the options that lib/release_size.cmake chooses for each file, and all files get -O2. gcc
-# rarely inlines a function into a file with other options, and the profile knows better which code is rare.
+# BLITZDB_PGO_NESTED turns off the options that lib/release_size.cmake chooses for each file, and the default becomes
+# -O2. gcc rarely inlines a function into a file with other options, and the profile knows better which code is rare.
 function(build_server flags)
     set(options "-DCMAKE_C_FLAGS=${c_flags} ${flags}" "-DCMAKE_EXE_LINKER_FLAGS_RELEASE=${linker_flags} -fuse-ld=bfd"
                 "-DCMAKE_C_FLAGS_RELEASE=${release_flags} -O2" -DBLITZDB_PGO_NESTED=ON)
