@@ -89,7 +89,7 @@ const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index) {
     const size_t mask = 0 - (size_t)(index > HALF_PAGE);
     const size_t sum =
         masked_sum_of(sizes + (index & mask), index + ((page->head.count - 2 * index) & (unsigned)mask));
-    return body + sum + (((size_t)(end - body) - 2 * sum) & mask);
+    return body + (sum + (((size_t)(end - body) - 2 * sum) & mask));
 }
 
 void bzd_page_prefetch(const struct bzd_page *page) {
