@@ -69,6 +69,12 @@ static bool has_sorted_tree(const struct bzd_orders *orders, unsigned keyspace) 
     return bzd_orders_has_tree(orders, keyspace) && !orders->is_unsorted[keyspace];
 }
 
+/** Releases the read locks of the first `count` shards. */
+static void release_shards(struct bzd_store *store, uint32_t count) {
+    for (uint32_t i = 0; i < count; i++)
+        bzd_rwlock_read_release(&store->shards[i].lock);
+}
+
 /**
  * Walks without waiting for a shard. Returns false, without walking, if the tree is not sorted yet or a shard
  * is busy. A scan without values also returns false if no key seems to expire any more, so that
@@ -83,14 +89,14 @@ static inline bool walk_under_tree(const blitzdb *db, uint32_t flags, struct bzd
     unsigned keyspace = 0;
     bzd_observer_acquire_settled(&orders->lock, true);
     if (bzd_rwlock_read_try(&store->shards->lock)) {
-        struct bzd_shard_set locked = {{1}};
+        uint32_t locked_shards = 1;
         keyspace = bzd_store_keyspace(store, db->keyspace);
         if (has_sorted_tree(orders, keyspace)) {
             needs_only_keys = !with_values && orders->observer.has_no_deadlines[keyspace];
             has_walked = !needs_only_keys && (with_values || has_deadlines(store, keyspace)) &&
-                         bzd_order_walk_entries(db, keyspace, flags, walk, &locked);
+                         bzd_order_walk_entries(db, keyspace, flags, walk, &locked_shards);
         }
-        bzd_store_read_release(store, &locked);
+        release_shards(store, locked_shards);
     }
     if (needs_only_keys)
         bzd_key_tree_walk(&orders->trees[keyspace], walk);
@@ -111,11 +117,10 @@ static bool walk_under_shards(const blitzdb *db, uint32_t flags, struct bzd_key_
     bool needs_entries =
         is_sorted && ((flags & BLITZDB_KEYS_WITH_VALUES) != 0 || has_deadlines(store, keyspace));
     if (needs_entries)
-        (void)bzd_order_walk_entries(db, keyspace, flags, walk, NULL);
+        (void)bzd_order_walk_entries(db, keyspace, flags, walk, &(uint32_t){store->shard_count});
     else if (is_sorted)
         orders->observer.has_no_deadlines[keyspace] = true;
-    for (uint32_t i = 0; i < shards; i++)
-        bzd_rwlock_read_release(&store->shards[i].lock);
+    release_shards(store, shards);
     if (is_sorted && !needs_entries)
         bzd_key_tree_walk(&orders->trees[keyspace], walk);
     bzd_rwlock_read_release(&orders->lock.lock);

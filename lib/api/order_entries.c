@@ -11,32 +11,49 @@ struct fetching {
     struct bzd_store *store;
     unsigned keyspace;
     uint32_t flags;
-    struct bzd_shard_set *locked; /**< NULL once all shards are locked */
-    bool was_busy;                /**< The lock of a shard could not be taken. */
-    int64_t now_ms;
+    uint32_t locked_shards;   /**< The shards below this index stay locked until the walk has ended. */
+    bool was_busy;            /**< The lock of a shard could not be taken. */
+    int64_t now_ms;           /**< the time at which expiry is judged, or 0 if no entry has needed it */
     struct bzd_key_walk walk; /**< the walk that supplies the keys */
     blitzdb_scan_fn fn;       /**< the caller's callback */
     void *user;
     size_t count;
+    size_t locking_keys; /**< This many of the keys have each taken the lock of their own shard. */
     struct bzd_slice keys[FETCHED_AT_ONCE];
+    struct bzd_shard *shards[FETCHED_AT_ONCE];
     struct bzd_probe probes[FETCHED_AT_ONCE];
     uint8_t key_bytes[KEY_BYTES_AT_ONCE + BZD_KEY_ROOM];
 };
 
-/** Locks all shards, or only those of the fetched keys. Returns false if one of them is busy. */
-static bool lock_shards(struct fetching *fetching, bool needs_all) {
+/** Finds the hash and the shard of each fetched key. */
+static void hash_keys(struct fetching *fetching) {
+    const struct bzd_store *store = fetching->store;
+    struct bzd_shard *const *shards = store->shard_at;
+    const uint32_t shard_mask = store->shard_count - 1;
+    const unsigned keyspace = fetching->keyspace;
+    for (size_t i = 0, count = fetching->count; i < count; i++) {
+        const uint64_t hash = fetching->probes[i].hash = bzd_store_hash(store, keyspace, fetching->keys[i]);
+        fetching->shards[i] = shards[bzd_shard_bits(hash) & shard_mask];
+    }
+}
+
+/** Locks the shard of each key, some of them several times. Returns false if one of them is busy. */
+static bool lock_shards_of_keys(struct fetching *fetching) {
+    const size_t count = fetching->count;
+    size_t locked = 0;
+    while (locked < count && bzd_rwlock_read_try(&fetching->shards[locked]->lock))
+        locked++;
+    fetching->locking_keys = locked;
+    return locked == count;
+}
+
+/** Locks all shards that are not locked yet. Returns false if one of them is busy. */
+static bool lock_all_shards(struct fetching *fetching) {
     struct bzd_store *store = fetching->store;
-    struct bzd_shard_set wanted = {0};
-    if (fetching->locked == NULL)
-        return true;
-    for (size_t i = 0, count = needs_all ? store->shard_count : fetching->count; i < count; i++)
-        bzd_shard_set_add(&wanted,
-                          needs_all ? (uint32_t)i : bzd_store_shard_index(store, fetching->probes[i].hash));
-    fetching->was_busy = !bzd_store_read_try(store, &wanted, fetching->locked);
-    if (needs_all)
-        fetching->locked = NULL;
-    fetching->now_ms = bzd_clock_ms(fetching->db);
-    return !fetching->was_busy;
+    for (; fetching->locked_shards < store->shard_count; fetching->locked_shards++)
+        if (!bzd_rwlock_read_try(&store->shards[fetching->locked_shards].lock))
+            return false;
+    return true;
 }
 
 /**
@@ -44,66 +61,88 @@ static bool lock_shards(struct fetching *fetching, bool needs_all) {
  * instructions that are close together overlap.
  */
 static void begin_lookups(struct fetching *fetching) {
-    struct bzd_probe *const probes = fetching->probes, *const end = probes + fetching->count;
-    for (struct bzd_probe *probe = probes; probe < end; probe++)
-        bzd_probe_begin(probe, bzd_store_table(fetching->store, fetching->keyspace, probe->hash),
-                        probe->hash);
-    for (size_t begin = 0, count; begin < fetching->count; begin += count) {
-        count = fetching->count - begin < PROBED_AT_ONCE ? fetching->count - begin : PROBED_AT_ONCE;
-        bzd_probe_entries(probes + begin, count);
-    }
+    struct bzd_probe *const probes = fetching->probes;
+    const size_t count = fetching->count;
+    const unsigned keyspace = fetching->keyspace;
+    for (size_t i = 0; i < count; i++)
+        bzd_probe_begin(&probes[i], bzd_shard_table(fetching->shards[i], keyspace), probes[i].hash);
+    for (size_t begin = 0; begin < count; begin += PROBED_AT_ONCE)
+        bzd_probe_entries(probes + begin, count - begin < PROBED_AT_ONCE ? count - begin : PROBED_AT_ONCE);
     /* A processor may drop some of so many prefetches, so they are repeated. */
-    for (const struct bzd_probe *probe = probes; probe < end; probe++) {
-        bzd_prefetch(probe->block);
-        bzd_prefetch(probe->block + 64);
-        bzd_prefetch(probe->block + probe->table->entry_reach);
+    const size_t reach = probes->table->entry_reach;
+    for (size_t i = 0; i < count; i++) {
+        const uint8_t *block = probes[i].block;
+        bzd_prefetch(block);
+        bzd_prefetch(block + reach / 2);
+        bzd_prefetch(block + reach);
     }
 }
 
 /** Returns true if an entry holds a small string without an expiry. */
-static bool is_plain(const uint8_t *block) {
+static inline bool is_plain(const uint8_t *block) {
     return block[0] <= BZD_ENTRY_KEYSPACE_MASK;
 }
 
-static const struct bzd_shard *shard_of(const struct fetching *fetching, const struct bzd_probe *probe) {
-    return &fetching->store->shards[bzd_store_shard_index(fetching->store, probe->hash)];
+/** Stores the entry of each fetched key in its probe. Returns true if all entries are plain. */
+static bool finish_lookups(struct fetching *fetching) {
+    bool are_plain = true;
+    for (size_t i = 0, count = fetching->count; i < count; i++) {
+        struct bzd_probe *probe = &fetching->probes[i];
+        const struct bzd_slice key = fetching->keys[i];
+        const uint8_t *block = probe->block;
+        BZD_ASSERT(probe->ref != 0);
+        if (__builtin_expect(is_plain(block) &&
+                                 bzd_slice_equal(bzd_slice_of(block + BZD_ENTRY_SMALL_HEADER, block[1]), key),
+                             1))
+            continue;
+        (void)bzd_probe_finish(probe, key, &probe->block);
+        are_plain &= is_plain(probe->block);
+    }
+    return are_plain;
 }
 
-static bool has_expired(const struct fetching *fetching, const struct bzd_probe *probe) {
-    const struct bzd_shard *shard = shard_of(fetching, probe);
-    return bzd_shard_may_expire(shard, probe->block) &&
-           bzd_shard_has_expired(shard, probe->block, fetching->now_ms);
+static bool has_expired(const struct fetching *fetching, size_t i) {
+    const uint8_t *block = fetching->probes[i].block;
+    return bzd_shard_may_expire(fetching->shards[i], block) &&
+           bzd_shard_has_expired(fetching->shards[i], block, fetching->now_ms);
+}
+
+/** Returns true if the walk has reached its limit, but has to go on to replace a key that has expired. */
+static bool needs_more_keys(const struct fetching *fetching) {
+    if (fetching->walk.left > 0 || (fetching->flags & BLITZDB_KEYS_WITH_EXPIRED) != 0)
+        return false;
+    for (size_t i = 0; i < fetching->count; i++)
+        if (has_expired(fetching, i))
+            return true;
+    return false;
 }
 
 /**
- * Stores the entry of each fetched key in its probe. Returns false if a shard is busy. It locks all shards if
- * more keys may follow. That includes the case where a later key must replace an expired key.
+ * Locks shards and finds the entries of the fetched keys. Returns false if a shard is busy. It locks all
+ * shards if more keys may follow. The clock is read after the last lock has been taken, and before the first
+ * one is released.
  */
 static bool find_entries(struct fetching *fetching, bool is_last) {
-    struct bzd_probe *probes = fetching->probes;
-    const bool replaces_expired =
-        fetching->walk.left == 0 && (fetching->flags & BLITZDB_KEYS_WITH_EXPIRED) == 0;
-    bool needs_more_keys = false;
-    for (size_t i = 0; i < fetching->count; i++)
-        probes[i].hash = bzd_store_hash(fetching->store, fetching->keyspace, fetching->keys[i]);
-    if (!lock_shards(fetching, !is_last))
+    const bool needs_all = !is_last || fetching->locked_shards == fetching->store->shard_count;
+    hash_keys(fetching);
+    if (!(needs_all ? lock_all_shards(fetching) : lock_shards_of_keys(fetching)))
         return false;
     begin_lookups(fetching);
-    for (size_t i = 0; i < fetching->count; i++) {
-        const bzd_ref ref = bzd_probe_finish(&probes[i], fetching->keys[i], &probes[i].block);
-        BZD_ASSERT(ref != 0);
-        (void)ref;
-        needs_more_keys |=
-            !is_plain(probes[i].block) && replaces_expired && has_expired(fetching, &probes[i]);
-    }
-    return !needs_more_keys || lock_shards(fetching, true);
+    if (finish_lookups(fetching) || fetching->now_ms != 0)
+        return true;
+    fetching->now_ms = bzd_clock_ms(fetching->db);
+    if (needs_all || !needs_more_keys(fetching))
+        return true;
+    const bool is_locked = lock_all_shards(fetching);
+    fetching->now_ms = bzd_clock_ms(fetching->db);
+    return is_locked;
 }
 
 /** Passes any kind of entry to the caller, unless it has expired. */
-static void show_any(struct fetching *fetching, const struct bzd_probe *probe) {
+static __attribute__((noinline)) void show_any(struct fetching *fetching, size_t i) {
     struct bzd_entry entry;
-    bzd_entry_decode(probe->block, &entry);
-    if (has_expired(fetching, probe)) {
+    bzd_entry_decode(fetching->probes[i].block, &entry);
+    if (has_expired(fetching, i)) {
         entry.expire_at_ms = -1;
         if ((fetching->flags & BLITZDB_KEYS_WITH_EXPIRED) == 0) {
             fetching->walk.left++;
@@ -111,21 +150,35 @@ static void show_any(struct fetching *fetching, const struct bzd_probe *probe) {
         }
     }
     fetching->walk.status =
-        bzd_scan_entry(shard_of(fetching, probe), &entry, (fetching->flags & BLITZDB_KEYS_WITH_VALUES) != 0,
+        bzd_scan_entry(fetching->shards[i], &entry, (fetching->flags & BLITZDB_KEYS_WITH_VALUES) != 0,
                        fetching->fn, fetching->user);
 }
 
+/** Passes the entries of the fetched keys to the caller. Each key releases its own lock once it is passed. */
 static void show_fetched(struct fetching *fetching, bool is_last) {
     const bool with_values = (fetching->flags & BLITZDB_KEYS_WITH_VALUES) != 0;
-    if (!find_entries(fetching, is_last))
+    fetching->locking_keys = 0;
+    if (!find_entries(fetching, is_last)) {
+        fetching->was_busy = true;
         fetching->walk.left = fetching->count = 0;
-    for (size_t i = 0; i < fetching->count && fetching->walk.status == BLITZDB_OK; i++) {
-        const uint8_t *block = fetching->probes[i].block, *key = block + BZD_ENTRY_SMALL_HEADER;
-        if (with_values && is_plain(block))
-            fetching->fn(fetching->user, &(blitzdb_scan_entry){key, block[1], key + block[1], block[2], 0});
-        else
-            show_any(fetching, &fetching->probes[i]);
     }
+    const size_t count = fetching->walk.status == BLITZDB_OK ? fetching->count : 0;
+    const size_t locking_keys = fetching->locking_keys;
+    size_t i = 0;
+    for (; i < count; i++) {
+        const uint8_t *block = fetching->probes[i].block, *key = block + BZD_ENTRY_SMALL_HEADER;
+        if (__builtin_expect(with_values && is_plain(block), 1)) {
+            fetching->fn(fetching->user, &(blitzdb_scan_entry){key, block[1], key + block[1], block[2], 0});
+        } else {
+            show_any(fetching, i);
+            if (fetching->walk.status != BLITZDB_OK)
+                break;
+        }
+        if (locking_keys > 0)
+            bzd_rwlock_read_release(&fetching->shards[i]->lock);
+    }
+    for (; i < locking_keys; i++)
+        bzd_rwlock_read_release(&fetching->shards[i]->lock);
     fetching->count = 0;
     fetching->walk.room = fetching->key_bytes;
 }
@@ -143,15 +196,15 @@ static void fetch_key(void *user, const blitzdb_scan_entry *entry) {
 }
 
 bool bzd_order_walk_entries(const blitzdb *db, unsigned keyspace, uint32_t flags, struct bzd_key_walk *walk,
-                            struct bzd_shard_set *locked) {
+                            uint32_t *locked_shards) {
     struct fetching fetching; /* An initializer would clear the large arrays. */
     fetching.db = db;
     fetching.store = &db->core->store;
     fetching.keyspace = keyspace;
     fetching.flags = flags;
-    fetching.locked = locked;
+    fetching.locked_shards = *locked_shards;
     fetching.was_busy = false;
-    fetching.now_ms = locked == NULL ? bzd_clock_ms(db) : 0;
+    fetching.now_ms = 0;
     fetching.walk = *walk;
     fetching.walk.fn = fetch_key;
     fetching.walk.user = &fetching;
@@ -162,6 +215,7 @@ bool bzd_order_walk_entries(const blitzdb *db, unsigned keyspace, uint32_t flags
     bzd_key_tree_walk(&db->core->orders.trees[keyspace], &fetching.walk);
     if (fetching.count > 0)
         show_fetched(&fetching, true);
+    *locked_shards = fetching.locked_shards;
     if (fetching.was_busy)
         return false;
     walk->left = fetching.walk.left;

@@ -21,11 +21,11 @@
  * @param keyspace the stored keyspace number (see store/keyspaces.h).
  * @param flags the flags of a ::blitzdb_key_range.
  * @param walk the walk, which receives the status and the number of keys that are left.
- * @param locked the shards that the caller has locked for reading, or NULL if it has locked all of them. The
- * function adds the shards that it locks, and the caller releases them.
+ * @param locked_shards the number of shards, from the first one on, that the caller has locked for reading.
+ * The function may lock more of them and raise this number. The caller releases them.
  * @return false if a shard was busy. The callback has then not been called, and `walk` is unchanged.
  */
 bool bzd_order_walk_entries(const blitzdb *db, unsigned keyspace, uint32_t flags, struct bzd_key_walk *walk,
-                            struct bzd_shard_set *locked);
+                            uint32_t *locked_shards);
 
 #endif

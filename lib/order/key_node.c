@@ -84,6 +84,22 @@ void bzd_key_node_read(struct bzd_key_node *node, unsigned index, struct bzd_key
     cell_out->size = prefix + size - node->link_size;
 }
 
+/** Returns the first eight bytes as a number that sorts like them. Missing bytes count as zeros. */
+static inline uint64_t head_of_cell(const uint8_t *bytes, size_t size) {
+    const uint64_t missing = size < 8 ? UINT64_MAX >> 8 * size : 0;
+    return __builtin_bswap64(bzd_load_u64(bytes)) & ~missing;
+}
+
+/** Returns the same number for a bound. Missing bytes count as 0xFF if the bound is after a whole prefix. */
+static uint64_t head_of_bound(const struct bzd_key_bound *bound) {
+    const uint8_t *bytes = bound->key.data;
+    const uint8_t filler = bound->side == BZD_KEY_BOUND_AFTER_PREFIX ? UINT8_MAX : 0;
+    uint64_t head = 0;
+    for (size_t i = 0; i < 8; i++)
+        head = head << 8 | (i < bound->key.size ? bytes[i] : filler);
+    return head;
+}
+
 unsigned bzd_key_node_rank(struct bzd_key_node *node, const struct bzd_heap *heap,
                            const struct bzd_key_bound *bound) {
     const uint8_t *text = bzd_key_node_text(node), *wanted = bound->key.data;
@@ -92,16 +108,25 @@ unsigned bzd_key_node_rank(struct bzd_key_node *node, const struct bzd_heap *hea
     if (bound->key.size < prefix || equal_bytes(text, wanted, prefix) < prefix)
         return bzd_key_bound_precedes(&before, bound) ? node->count : 0;
     const struct bzd_key_bound rest = {{wanted + prefix, bound->key.size - prefix}, bound->side};
+    /*
+     * The next eight bytes decide most steps, without a branch that could be mispredicted. After a very long
+     * prefix, the cell of a long key has fewer of its bytes than that.
+     */
+    const bool has_heads = prefix + 8 <= BZD_KEY_INLINE;
+    const uint64_t wanted_head = head_of_bound(&rest);
     unsigned low = 0;
     for (unsigned high = node->count; low < high;) {
-        unsigned middle = (low + high) / 2;
-        size_t start = node->starts[middle];
-        before.key =
-            bzd_key_rest(heap, text + start, node->starts[middle + 1] - start - node->link_size, prefix);
-        if (bzd_key_bound_precedes(&before, &rest))
-            low = middle + 1;
-        else
-            high = middle;
+        const unsigned middle = (low + high) / 2;
+        const size_t start = node->starts[middle], size = node->starts[middle + 1] - start - node->link_size;
+        const uint64_t head = head_of_cell(text + start, size);
+        bool precedes = head < wanted_head;
+        if (__builtin_expect(head == wanted_head || !has_heads, 0)) {
+            before.key = bzd_key_rest(heap, text + start, size, prefix);
+            precedes = bzd_key_bound_precedes(&before, &rest);
+        }
+        const unsigned mask = 0 - (unsigned)precedes;
+        low += (middle + 1 - low) & mask;
+        high = middle + ((high - middle) & mask);
     }
     return low;
 }

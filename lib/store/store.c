@@ -130,18 +130,6 @@ void bzd_store_read_acquire(struct bzd_store *store, const struct bzd_shard_set 
             bzd_rwlock_read_acquire(&take_lowest(store, word, &bits)->lock);
 }
 
-bool bzd_store_read_try(struct bzd_store *store, const struct bzd_shard_set *set,
-                        struct bzd_shard_set *locked) {
-    for (uint32_t word = 0; word * 64 < store->shard_count; word++)
-        for (uint64_t bits = set->words[word] & ~locked->words[word]; bits != 0;) {
-            const uint64_t lowest = bits & -bits;
-            if (!bzd_rwlock_read_try(&take_lowest(store, word, &bits)->lock))
-                return false;
-            locked->words[word] |= lowest;
-        }
-    return true;
-}
-
 void bzd_store_read_release(struct bzd_store *store, const struct bzd_shard_set *set) {
     for (uint32_t word = 0; word * 64 < store->shard_count; word++)
         for (uint64_t bits = set->words[word]; bits != 0;)

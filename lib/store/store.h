@@ -162,12 +162,6 @@ void bzd_store_write_acquire(struct bzd_store *store, const struct bzd_shard_set
 void bzd_store_write_release(struct bzd_store *store, const struct bzd_shard_set *set);
 void bzd_store_write_acquire_all(struct bzd_store *store);
 void bzd_store_write_release_all(struct bzd_store *store);
-/**
- * Takes the read locks of the shards in `set` that are not in `locked`, and adds them to `locked`. It stops
- * and returns false at the first lock for which it would have to wait.
- */
-bool bzd_store_read_try(struct bzd_store *store, const struct bzd_shard_set *set,
-                        struct bzd_shard_set *locked);
 
 /**
  * Returns the list pointer that points to the parts with this number, or else the NULL pointer at the end.

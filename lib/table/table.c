@@ -47,12 +47,14 @@ bzd_ref bzd_table_find(const struct bzd_table *table, uint64_t hash, struct bzd_
 
 /** Notes an entry that a probe found, and starts loading it. */
 static inline void probe_entry(struct bzd_probe *probe, bzd_ref ref) {
+    const size_t reach = probe->table->entry_reach;
+    const uint8_t *block = bzd_arena_at(probe->table->arena, ref);
     probe->ref = ref;
-    probe->block = bzd_arena_at(probe->table->arena, ref);
-    bzd_prefetch(probe->block);
+    probe->block = block;
+    bzd_prefetch(block);
     /* An entry may span three cache lines. */
-    bzd_prefetch(probe->block + probe->table->entry_reach / 2);
-    bzd_prefetch(probe->block + probe->table->entry_reach);
+    bzd_prefetch(block + reach / 2);
+    bzd_prefetch(block + reach);
 }
 
 /** Probes the bucket's own slots, and returns true if the overflow nodes have to be searched. */

@@ -259,24 +259,31 @@ Test(order, values_of_many_keys_of_any_width) {
     compare_range(db, &range);
 }
 
-static void count_locked_shards(void *count_out, const blitzdb_scan_entry *entry) {
+static uint32_t count_locked_shards(void) {
     const struct bzd_store *store = &db->core->store;
     uint32_t count = 0;
-    (void)entry;
     for (uint32_t i = 0; i < store->shard_count; i++)
         count += store->shards[i].lock.state != 0;
-    *(uint32_t *)count_out = count;
+    return count;
 }
 
-/** Returns how many shards are locked while a scan passes on its last entry. */
+static void note_locked_shards(void *most_out, const blitzdb_scan_entry *entry) {
+    uint32_t *most = most_out;
+    struct bzd_spot spot;
+    bzd_store_find_spot(&db->core->store, 0, bzd_slice_of(entry->key, entry->key_size), &spot);
+    expect(spot.shard->lock.state != 0, "the shard of an entry is locked while the entry is passed on");
+    if (count_locked_shards() > *most)
+        *most = count_locked_shards();
+}
+
+/** Returns the largest number of shards that are locked while a scan passes on an entry. */
 static uint32_t shards_locked_by_scan(size_t limit, uint32_t flags) {
     const blitzdb_key_range range = {.struct_size = sizeof range, .flags = flags, .limit = limit};
-    uint32_t during = 0, after = 0;
+    uint32_t most = 0;
     size_t count = 0;
-    OK(blitzdb_order_scan(db, &range, count_locked_shards, &during, &count));
-    count_locked_shards(&after, NULL);
-    cr_assert(count == limit && after == 0);
-    return during;
+    OK(blitzdb_order_scan(db, &range, note_locked_shards, &most, &count));
+    cr_assert(count == limit && count_locked_shards() == 0);
+    return most;
 }
 
 Test(order, a_short_scan_locks_only_the_first_shard_and_those_of_its_keys) {

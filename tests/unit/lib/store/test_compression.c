@@ -1,4 +1,6 @@
 /** Compression with the ready-made codecs: what it saves, and when a value stays plain. */
+#include "write/core.h" /* Its parameters would shadow the `db` of db_fixture.h. */
+
 #include <stdlib.h>
 
 #include "compression_fixture.h"
@@ -259,6 +261,30 @@ Test(compression, an_ordered_scan_shows_plain_values) {
     cr_assert_eq(settle().values, KEYS);
     cr_assert_eq(blitzdb_order_scan(db, &range, expect_record, &count, NULL), BLITZDB_OK);
     cr_assert_eq(count, KEYS);
+}
+
+static void count_entry(void *count, const blitzdb_scan_entry *) {
+    ++*(size_t *)count;
+}
+
+Test(compression, an_ordered_scan_that_cannot_decompress_a_value_stops_and_unlocks_all_shards) {
+    static const char large[60000];
+    set_records(0, KEYS);
+    for (const char *key = "!#$"; *key != '\0'; key++)
+        cr_assert_eq(blitzdb_set(db, key, 1, large, *key == '#' ? sizeof large : 1), BLITZDB_OK);
+    cr_assert_eq(blitzdb_order_set(db, BLITZDB_ORDER_ON), BLITZDB_OK);
+    cr_assert_eq(settle().values, KEYS + 1);
+    for (const size_t *limit = (const size_t[]){3, KEYS, 0}; *limit != 0; limit++) {
+        const blitzdb_key_range range = {
+            .struct_size = sizeof range, .limit = *limit, .flags = BLITZDB_KEYS_WITH_VALUES};
+        size_t count = 0;
+        mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = 1});
+        cr_assert_eq(blitzdb_order_scan(db, &range, count_entry, &count, NULL), BLITZDB_NO_MEMORY);
+        mem_env_disarm(disk);
+        cr_assert_eq(count, 1);
+        for (uint32_t i = 0; i < db->core->store.shard_count; i++)
+            cr_assert_eq(db->core->store.shards[i].lock.state, 0, "shard %u", i);
+    }
 }
 
 enum { PHRASES = 1500, TEXTS = 12000 };
