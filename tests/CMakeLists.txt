@@ -51,11 +51,16 @@ set(long_tests
     integration/sharding_partitions application/bullmq integration/binding_node_install package/cplusplus
     integration/attacks_tls integration/script_starvation)
 
+# AddressSanitizer keeps freed blocks and stack frames unused for a while, so that it notices a late access to them. Its
+# default amounts suit large programs. With these smaller ones, the tests have far fewer page faults and cache misses.
+set(asan_options quarantine_size_mb=16:max_uar_stack_size_log=16)
+
 # blitzdb_add_test(<label> <seconds> <name> <command> [argument...]) registers the test <label>/<name>. The time limit
 # stops a test that hangs; it is never a measurement.
 function(blitzdb_add_test label seconds name)
     add_test(NAME ${label}/${name} COMMAND ${ARGN})
-    set_tests_properties(${label}/${name} PROPERTIES LABELS ${label} TIMEOUT ${seconds})
+    set_tests_properties(${label}/${name} PROPERTIES LABELS ${label} TIMEOUT ${seconds}
+                                                     ENVIRONMENT_MODIFICATION ASAN_OPTIONS=path_list_prepend:${asan_options})
     list(FIND long_tests ${label}/${name} rank)
     if(NOT rank EQUAL -1)
         math(EXPR cost "1000 - ${rank}")
