@@ -15,17 +15,27 @@ cd "$(dirname "$0")/.." || exit 1
 # shellcheck source=tests/common.sh
 . tests/common.sh
 
-# What is asked for on the machine, and the Debian package that has it.
-needed="
+# Each line names a Debian package, and a command that succeeds if it is installed. The first list has what the builds
+# need or look for. The second list is installed while the first preset is built.
+needed_to_build="
 $(build_packages)
-musl-tools command -v musl-gcc
-meson command -v meson
 git command -v git
 libcriterion-dev pkg-config --exists criterion
+libhiredis-dev pkg-config --exists hiredis
+redis-server command -v redis-server
+$(luajit_package) command -v luajit
+clang-22 command -v clang-22
+libclang-rt-22-dev test -f \"\$(clang-22 -print-file-name=libclang_rt.tsan-\$(uname -m).a)\"
+lld command -v ld.lld
+ninja-build command -v ninja
+doxygen-awesome-css test -f /usr/share/doxygen-awesome-css/doxygen-awesome.css
+"
+needed_to_test="
+musl-tools command -v musl-gcc
+meson command -v meson
 openssl command -v openssl
 prometheus command -v promtool
 prometheus-redis-exporter command -v prometheus-redis-exporter
-libhiredis-dev pkg-config --exists hiredis
 python3-redis /usr/bin/python3 -c 'import redis'
 python3-rq /usr/bin/python3 -c 'import rq'
 python3-pip /usr/bin/python3 -m pip --version
@@ -36,7 +46,6 @@ ruby-redis command -v ruby && ruby -r redis -e 1
 libredis-perl perl -MRedis -e 1
 lua-redis command -v lua5.1 && lua5.1 -l redis -e ''
 lua5.1 command -v lua5.1
-redis-server command -v redis-server
 haproxy test -x /usr/sbin/haproxy
 memcached command -v memcached
 redis-redisearch test -f /usr/lib/redis/modules/redisearch.so
@@ -48,10 +57,7 @@ valgrind command -v valgrind
 tmux command -v tmux
 util-linux command -v unshare && command -v setpriv
 mount command -v mount
-clang-22 command -v clang-22
-libclang-rt-22-dev test -f \"\$(clang-22 -print-file-name=libclang_rt.tsan-\$(uname -m).a)\"
 llvm-22 command -v llvm-symbolizer-22
-lld command -v ld.lld
 clang-format command -v clang-format
 clang-tidy-22 test -x /usr/bin/clang-tidy-22
 shellcheck test -x /usr/bin/shellcheck
@@ -61,11 +67,8 @@ node-typescript test -x /usr/bin/tsc
 chromium command -v chromium
 chromium-driver command -v chromedriver
 python3-selenium /usr/bin/python3 -c 'import selenium'
-doxygen-awesome-css test -f /usr/share/doxygen-awesome-css/doxygen-awesome.css
-$(luajit_package) command -v luajit
 luarocks command -v luarocks
 spin command -v spin
-ninja-build command -v ninja
 debhelper command -v dh
 dpkg-dev command -v dpkg-buildpackage
 lintian command -v lintian
@@ -99,6 +102,16 @@ install_redis_py() {
     [ ! -d build/redis-py/redis ] && command -v micromamba >/dev/null || return 0
     echo "== installing redis-py 7.4 from conda-forge"
     micromamba create -y -q -p "$PWD/build/redis-py" -c conda-forge --no-deps redis-py=7.4 </dev/null
+}
+
+install_test_tools() {
+    install_missing "$needed_to_test" &&
+        install_server redis 6.2 && # the oldest source of an import
+        install_server redis 7.4 && # the version that the server reports
+        install_server redis 8.8 &&
+        install_server valkey 9.1 &&
+        install_kvrocks &&
+        install_redis_py
 }
 
 # The server of release 0.1.1, for the tests of an upgrade. They are off where the history lacks its commit.
@@ -238,18 +251,17 @@ done
 require_toolchain || exit 1
 require_version G++ 16 "$(c++ -dumpfullversion -dumpversion)" || exit 1
 require_version Node.js 26 "$(node -p process.versions.node)" || exit 1
-install_missing "$needed" || exit 1
+install_missing "$needed_to_build" || exit 1
 install_libraft || exit 1
-install_server redis 6.2 || exit 1 # the oldest source of an import
-install_server redis 7.4 || exit 1 # the version that the server reports
-install_server redis 8.8 || exit 1
-install_server valkey 9.1 || exit 1
-install_kvrocks || exit 1
-install_redis_py || exit 1
 echo "== building $*"
-build_all "$@" | while read -r preset status; do
-    finish "$preset" "$status"
-done
+exec 3<&0 # The installation reads this instead of the pipe, because sudo may have to ask for a password.
+build_all "$@" | {
+    install_test_tools <&3 || exit 1
+    exec 3<&-
+    while read -r preset status; do
+        finish "$preset" "$status"
+    done
+}
 for name; do
     grep -q "^$name: " "$scratch/summary" || note "$name" 0 1 " (no result)"
 done

@@ -25,7 +25,10 @@ check() {
     # the programs fast.
     [ $# = 1 ] || DEB_BUILD_OPTIONS="noautodbgsym noopt" DEB_CFLAGS_STRIP=-g DPKG_DEB_COMPRESSOR_TYPE=gzip \
         sh "$here/debian.sh" "$packages"
-    lintian --allow-root --fail-on error "$packages"/*.changes
+    # Formatting the library's 500 manual pages would take a minute. The test integration/manuals checks them instead.
+    lintian --allow-root --fail-on error --dont-check-part documentation/manual "$packages"/*.changes
+    lintian --allow-root --fail-on error --check-part documentation/manual "$packages"/blitzdb-server_*.deb \
+        "$packages"/blitzdb-tools_*.deb
     mkdir "$scratch/layers"
     unshare --mount --net --pid --fork --kill-child sh "$0" --enter "$scratch/layers" "$packages"
 }

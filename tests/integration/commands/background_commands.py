@@ -82,6 +82,7 @@ class Stage:
     @contextlib.contextmanager
     def pool_held(self):
         """Starts a new server whose two pool threads take no job. Each byte written to the pipe releases one of them."""
+        same(self.run("SAVE"), b"OK")  # The new server then need not replay the writes of all earlier cases.
         send(self.own, "SHUTDOWN")
         self.start_again()
         path = os.path.join(self.server.gate, "pool")
