@@ -47,6 +47,7 @@ BZD_WITH_AES static inline bzd_block hash_stripes(const uint64_t (*keys)[2], con
     for (size_t at = 0; at < size; at += STRIPE_SIZE)
         for (size_t i = 0; i < LANES; i++)
             lanes[i] = permute(bzd_block_xor(lanes[i], bzd_block_load(data + at + 16 * i)), keys + 1);
+#pragma GCC unroll 1 /* Each step waits for the previous one, so unrolling would only add code. */
     for (size_t i = 0; i < LANES; i++)
         state = permute(bzd_block_xor(state, lanes[i]), keys + 6);
     return state;
