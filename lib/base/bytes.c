@@ -23,6 +23,27 @@ bool bzd_bytes_equal(const uint8_t *a, const uint8_t *b, size_t size) {
     return size == 0 || (a[0] == b[0] && a[size / 2] == b[size / 2] && a[size - 1] == b[size - 1]);
 }
 
+enum { COPY_PIECE = 2048 };
+
+static __attribute__((noinline)) void copy_in_pieces(uint8_t *to, const uint8_t *from, size_t size) {
+    for (size_t at = 0; at < size; at += COPY_PIECE)
+        memmove(to + at, from + at, size - at < COPY_PIECE ? size - at : COPY_PIECE);
+}
+
+/*
+ * glibc 2.36 copies more than 2 KiB with `rep movsb`. Some AMD processors run that instruction 20 times
+ * slower if the target's offset in its page of memory is 1 to 31 bytes above the source's. That happens
+ * often, because large blocks have the same alignment, and differ only in the header before the bytes.
+ *
+ * The code calls memmove(), because the compiler could replace memcpy() with the same instruction.
+ */
+void bzd_copy_long(void *to, const void *from, size_t size) {
+    if (size > COPY_PIECE && ((uintptr_t)to - (uintptr_t)from - 1) % 4096 < 31)
+        copy_in_pieces(to, from, size);
+    else if (size > 0)
+        memmove(to, from, size);
+}
+
 void bzd_buffer_init(struct bzd_buffer *buffer, const blitzdb_env *env) {
     *buffer = (struct bzd_buffer){.env = env};
 }

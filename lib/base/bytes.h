@@ -30,6 +30,13 @@ struct bzd_buffer {
     size_t capacity;
 };
 
+/**
+ * Copies bytes to a range that does not overlap them. The pointers may be NULL if `size` is 0. Use this
+ * instead of memcpy() where a copy can have several kilobytes, because memcpy() is very slow for some
+ * addresses.
+ */
+void bzd_copy_long(void *to, const void *from, size_t size);
+
 /** Exchanges the contents of two ranges that do not overlap. */
 void bzd_swap_bytes(uint8_t *first, uint8_t *second, size_t size);
 

@@ -20,8 +20,7 @@ size_t bzd_varint_size(uint64_t number) {
 
 uint8_t *bzd_put_sized(uint8_t *to, struct bzd_slice bytes) {
     to = bzd_put_varint(to, bytes.size);
-    if (bytes.size > 0)
-        memcpy(to, bytes.data, bytes.size);
+    bzd_copy_long(to, bytes.data, bytes.size);
     return to + bytes.size;
 }
 

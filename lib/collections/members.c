@@ -42,8 +42,7 @@ static blitzdb_status grow(struct bzd_members *members, bool has_table) {
     blitzdb_element *elements = bzd_alloc(old.heap->arenas->env, capacity * sizeof *elements + table_size);
     if (elements == NULL)
         return BLITZDB_NO_MEMORY;
-    if (old.count > 0)
-        memcpy(elements, old.elements, old.count * sizeof *elements);
+    bzd_copy_long(elements, old.elements, old.count * sizeof *elements);
     members->elements = elements;
     members->capacity = capacity;
     members->slots = memset(elements + capacity, 0, table_size);

@@ -294,12 +294,17 @@ static bool exchange(struct bzd_page_change *change, unsigned removed, const str
         move_bytes(to + index + added, from + index + removed, middle_size);
         move_bytes(to + index_end - sizes_after, sizes + index + removed, sizes_after);
     }
-    const bool moves_left = (size_t)(new_bodies - to) < (size_t)(bodies - from);
-    if (moves_left)
-        move_bytes(new_bodies, bodies, kept.before);
-    move_bytes(new_body + body_size, rest, kept.after);
-    if (!moves_left)
-        move_bytes(new_bodies, bodies, kept.before);
+    if (page != old) {
+        bzd_copy_long(new_bodies, bodies, kept.before);
+        bzd_copy_long(new_body + body_size, rest, kept.after);
+    } else {
+        const bool moves_left = new_bodies < bodies;
+        if (moves_left)
+            move_bytes(new_bodies, bodies, kept.before);
+        move_bytes(new_body + body_size, rest, kept.after);
+        if (!moves_left)
+            move_bytes(new_bodies, bodies, kept.before);
+    }
     if (added > removed) {
         move_bytes(to + index_end - sizes_after, sizes + index, sizes_after);
         move_bytes(to + index + 1, from + index, middle_size);
@@ -354,7 +359,7 @@ static inline bool truncate_in_place(const struct bzd_page_change *change) {
 static inline void concatenate(const struct bzd_item *item, uint8_t *to) {
     for (unsigned i = 0; i < 3; to += item->parts[i++].size)
         if (item->parts[i].size > 0)
-            memcpy(to, item->parts[i].data, item->parts[i].size);
+            bzd_copy_long(to, item->parts[i].data, item->parts[i].size);
 }
 
 bool bzd_item_assemble(struct bzd_home home, const struct bzd_item *item, uint8_t *body,

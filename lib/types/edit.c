@@ -28,8 +28,7 @@ blitzdb_status bzd_edit_append(struct bzd_buffer *edits, const struct bzd_edit *
         to = bzd_put_varint(to, has_prefix + element->value_size);
         *to = edit->value_prefix;
         to += has_prefix;
-        if (element->value_size > 0)
-            memcpy(to, element->value, element->value_size);
+        bzd_copy_long(to, element->value, element->value_size);
         to += element->value_size;
     }
     if ((parts & BZD_PART_SCORE) != 0)

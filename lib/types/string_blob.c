@@ -74,8 +74,7 @@ struct bzd_string_blob *bzd_string_blob_create_patched(struct bzd_home home, str
         allocate(home, has_gap ? value.size : size, size, capacity, useful_size, &is_spare);
     if (blob == NULL)
         return NULL;
-    if (value.size > 0)
-        memcpy(blob->bytes, value.data, value.size);
+    bzd_copy_long(blob->bytes, value.data, value.size);
     /* A new mapping is already zeroed. Touching all its pages would hold the caller's lock for too long. */
     const bool is_zeroed = !is_spare && bzd_string_blob_bytes(blob) > BZD_REGION_SIZE;
     bzd_patch_write(blob->bytes, is_zeroed ? size : value.size, patch);

@@ -2,6 +2,7 @@
 add_library(
     blitzdb_server_base STATIC
     slice.c
+    copy.c
     hash_set.c
     heap.c
     import_marks.c

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/copy.h"
 #include "base/spare_buffers.h"
 
 /* From which size on a block that is mostly done with is exchanged for a small one. */
@@ -50,7 +51,7 @@ bool bzs_input_append(struct bzs_input *input, const char *data, size_t size) {
         return true;
     if (!bzs_input_reserve(input, size))
         return false;
-    memcpy(input->data + input->end, data, size);
+    bzs_copy_long(input->data + input->end, data, size);
     input->end += size;
     return true;
 }

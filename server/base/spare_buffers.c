@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/copy.h"
+
 static _Thread_local struct bzs_spare_buffers *attached;
 
 static struct bzs_buffer take_out(struct bzs_spare_buffers *spares, unsigned index) {
@@ -55,7 +57,7 @@ struct bzs_buffer bzs_buffer_resize(struct bzs_buffer old, size_t offset, size_t
     if (buffer.data == NULL)
         return buffer;
     if (size > 0)
-        memcpy(buffer.data, old.data + offset, size);
+        bzs_copy_long(buffer.data, old.data + offset, size);
     bzs_buffer_release(old);
     return buffer;
 }

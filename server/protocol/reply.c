@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/uio.h>
 
+#include "base/copy.h"
 #include "base/decimal.h"
 #include "base/floating.h"
 
@@ -149,7 +150,7 @@ void bzs_reply_give_back(struct bzs_reply *reply, struct bzs_reply_pool *pool) {
 
 void bzs_reply_raw(struct bzs_reply *reply, const void *data, size_t size) {
     if (size > 0 && reserve(reply, size)) {
-        memcpy(reply->data + reply->size, data, size);
+        bzs_copy_long(reply->data + reply->size, data, size);
         reply->size += size;
     }
 }
@@ -240,8 +241,7 @@ __attribute__((noinline)) static void put_bulk(struct bzs_reply *reply, const vo
         return;
     char *to = reply->data + reply->size;
     size_t head_size = write_head(to, '$', (int64_t)size);
-    if (size > 0)
-        memcpy(to + head_size, data, size);
+    bzs_copy_long(to + head_size, data, size);
     memcpy(to + head_size + size, "\r\n", 2);
     reply->size += head_size + size + 2;
 }

@@ -2,6 +2,7 @@
 #include <criterion/criterion.h>
 
 #include "base/bytes.h"
+#include "copy_check.h"
 
 /** An environment whose allocator can be told to refuse. */
 struct meter {
@@ -45,6 +46,10 @@ Test(slice, differs_in_any_byte) {
 }
 
 /* A fresh buffer is empty and owns nothing. */
+Test(copy, is_exact_at_every_distance) {
+    check_long_copies(bzd_copy_long);
+}
+
 Test(buffer, begins_empty) {
     struct bzd_buffer buffer;
     bzd_buffer_init(&buffer, blitzdb_env_default());
