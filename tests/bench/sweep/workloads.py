@@ -145,6 +145,8 @@ def hashes() -> Iterator[Workload]:
     yield row("dump", lambda s: "DUMP hash", **HEAVY)
     yield row("hgetall", lambda s: "HGETALL hash", **HEAVY)
     yield row("hexpire", lambda s: f"HEXPIRE hash 900 FIELDS 1 field:{s.any}")
+    yield Workload("hash", "grow", lambda s: [*(f"HSET hash field:{n} {URL}{n}" for n in range(s.size)), "DEL hash"],
+                   100, "fields", **HEAVY)
 
 
 def sets() -> Iterator[Workload]:
@@ -175,6 +177,8 @@ def sets() -> Iterator[Workload]:
     row = partial(Workload, "set", unit="members", pipeline=4, fill=in_chunks("SADD ids", lambda n: str(n * 7654321 % 9999991)))
     yield row("smembers-integers", lambda s: "SMEMBERS ids", 10)
     yield row("sscan-integers", lambda s: "SSCAN ids 0", 40)
+    yield Workload("set", "grow", lambda s: [*(f"SADD pages {URL}{n}" for n in range(s.size)), "DEL pages"],
+                   100, "members", **HEAVY)
 
 
 def sorted_sets() -> Iterator[Workload]:
