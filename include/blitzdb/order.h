@@ -89,7 +89,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_order_set(blitzdb *db, uint
  * has no more keys. May be NULL.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_UNSUPPORTED the order is off: see blitzdb_order_set().
- * @retval BLITZDB_NO_MEMORY keys have yet to be sorted, and an allocation failed; none was visited.
+ * @retval BLITZDB_NO_MEMORY there was no memory to sort the keys, and none was visited, or to decompress a
+ * value, and the keys before it were visited.
  * @retval BLITZDB_BUSY keys have yet to be sorted, and ::BLITZDB_KEYS_NO_WAIT is set.
  * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.

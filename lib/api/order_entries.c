@@ -13,12 +13,13 @@ struct fetching {
     uint32_t flags;
     uint32_t locked_shards;   /**< The shards below this index stay locked until the walk has ended. */
     bool was_busy;            /**< The lock of a shard could not be taken. */
-    int64_t now_ms;           /**< the time at which expiry is judged, or 0 if no entry has needed it */
+    bool has_time;            /**< An entry has needed the clock, so `now_ms` is set. */
+    int64_t now_ms;           /**< the time at which expiry is judged */
     struct bzd_key_walk walk; /**< the walk that supplies the keys */
     blitzdb_scan_fn fn;       /**< the caller's callback */
     void *user;
     size_t count;
-    size_t locking_keys; /**< This many of the keys have each taken the lock of their own shard. */
+    size_t key_locks; /**< For this many of the keys, the key's shard has been locked once more. */
     struct bzd_slice keys[FETCHED_AT_ONCE];
     struct bzd_shard *shards[FETCHED_AT_ONCE];
     struct bzd_probe probes[FETCHED_AT_ONCE];
@@ -43,7 +44,7 @@ static bool lock_shards_of_keys(struct fetching *fetching) {
     size_t locked = 0;
     while (locked < count && bzd_rwlock_read_try(&fetching->shards[locked]->lock))
         locked++;
-    fetching->locking_keys = locked;
+    fetching->key_locks = locked;
     return locked == count;
 }
 
@@ -119,8 +120,7 @@ static bool needs_more_keys(const struct fetching *fetching) {
 
 /**
  * Locks shards and finds the entries of the fetched keys. Returns false if a shard is busy. It locks all
- * shards if more keys may follow. The clock is read after the last lock has been taken, and before the first
- * one is released.
+ * shards if more keys may follow. Expiry is judged at a time at which all of the walk's locks are held.
  */
 static bool find_entries(struct fetching *fetching, bool is_last) {
     const bool needs_all = !is_last || fetching->locked_shards == fetching->store->shard_count;
@@ -128,13 +128,14 @@ static bool find_entries(struct fetching *fetching, bool is_last) {
     if (!(needs_all ? lock_all_shards(fetching) : lock_shards_of_keys(fetching)))
         return false;
     begin_lookups(fetching);
-    if (finish_lookups(fetching) || fetching->now_ms != 0)
+    if (finish_lookups(fetching) || fetching->has_time)
         return true;
+    fetching->has_time = true;
     fetching->now_ms = bzd_clock_ms(fetching->db);
     if (needs_all || !needs_more_keys(fetching))
         return true;
     const bool is_locked = lock_all_shards(fetching);
-    fetching->now_ms = bzd_clock_ms(fetching->db);
+    fetching->now_ms = bzd_clock_ms(fetching->db); /* The earlier time was before these locks. */
     return is_locked;
 }
 
@@ -154,16 +155,19 @@ static __attribute__((noinline)) void show_any(struct fetching *fetching, size_t
                        fetching->fn, fetching->user);
 }
 
-/** Passes the entries of the fetched keys to the caller. Each key releases its own lock once it is passed. */
+/**
+ * Passes the entries of the fetched keys to the caller. If the shards were locked once for each key, each
+ * lock is released after that key's callback.
+ */
 static void show_fetched(struct fetching *fetching, bool is_last) {
     const bool with_values = (fetching->flags & BLITZDB_KEYS_WITH_VALUES) != 0;
-    fetching->locking_keys = 0;
+    fetching->key_locks = 0;
     if (!find_entries(fetching, is_last)) {
         fetching->was_busy = true;
         fetching->walk.left = fetching->count = 0;
     }
     const size_t count = fetching->walk.status == BLITZDB_OK ? fetching->count : 0;
-    const size_t locking_keys = fetching->locking_keys;
+    const size_t key_locks = fetching->key_locks;
     size_t i = 0;
     for (; i < count; i++) {
         const uint8_t *block = fetching->probes[i].block, *key = block + BZD_ENTRY_SMALL_HEADER;
@@ -174,10 +178,10 @@ static void show_fetched(struct fetching *fetching, bool is_last) {
             if (fetching->walk.status != BLITZDB_OK)
                 break;
         }
-        if (locking_keys > 0)
+        if (key_locks > 0)
             bzd_rwlock_read_release(&fetching->shards[i]->lock);
     }
-    for (; i < locking_keys; i++)
+    for (; i < key_locks; i++)
         bzd_rwlock_read_release(&fetching->shards[i]->lock);
     fetching->count = 0;
     fetching->walk.room = fetching->key_bytes;
@@ -203,7 +207,7 @@ bool bzd_order_walk_entries(const blitzdb *db, unsigned keyspace, uint32_t flags
     fetching.keyspace = keyspace;
     fetching.flags = flags;
     fetching.locked_shards = *locked_shards;
-    fetching.was_busy = false;
+    fetching.was_busy = fetching.has_time = false;
     fetching.now_ms = 0;
     fetching.walk = *walk;
     fetching.walk.fn = fetch_key;

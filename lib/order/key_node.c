@@ -85,19 +85,19 @@ void bzd_key_node_read(struct bzd_key_node *node, unsigned index, struct bzd_key
 }
 
 /** Returns the first eight bytes as a number that sorts like them. Missing bytes count as zeros. */
-static inline uint64_t head_of_cell(const uint8_t *bytes, size_t size) {
+static inline uint64_t word_of_cell(const uint8_t *bytes, size_t size) {
     const uint64_t missing = size < 8 ? UINT64_MAX >> 8 * size : 0;
     return __builtin_bswap64(bzd_load_u64(bytes)) & ~missing;
 }
 
 /** Returns the same number for a bound. Missing bytes count as 0xFF if the bound is after a whole prefix. */
-static uint64_t head_of_bound(const struct bzd_key_bound *bound) {
+static uint64_t word_of_bound(const struct bzd_key_bound *bound) {
     const uint8_t *bytes = bound->key.data;
     const uint8_t filler = bound->side == BZD_KEY_BOUND_AFTER_PREFIX ? UINT8_MAX : 0;
-    uint64_t head = 0;
+    uint64_t word = 0;
     for (size_t i = 0; i < 8; i++)
-        head = head << 8 | (i < bound->key.size ? bytes[i] : filler);
-    return head;
+        word = word << 8 | (i < bound->key.size ? bytes[i] : filler);
+    return word;
 }
 
 unsigned bzd_key_node_rank(struct bzd_key_node *node, const struct bzd_heap *heap,
@@ -109,18 +109,18 @@ unsigned bzd_key_node_rank(struct bzd_key_node *node, const struct bzd_heap *hea
         return bzd_key_bound_precedes(&before, bound) ? node->count : 0;
     const struct bzd_key_bound rest = {{wanted + prefix, bound->key.size - prefix}, bound->side};
     /*
-     * The next eight bytes decide most steps, without a branch that could be mispredicted. After a very long
-     * prefix, the cell of a long key has fewer of its bytes than that.
+     * The eight bytes after the prefix decide most steps, without a branch that could be mispredicted. If the
+     * prefix is very long, they may include the reference to a blob, so whole keys are compared.
      */
-    const bool has_heads = prefix + 8 <= BZD_KEY_INLINE;
-    const uint64_t wanted_head = head_of_bound(&rest);
+    const bool compares_words = prefix + 8 <= BZD_KEY_INLINE;
+    const uint64_t wanted_word = word_of_bound(&rest);
     unsigned low = 0;
     for (unsigned high = node->count; low < high;) {
         const unsigned middle = (low + high) / 2;
         const size_t start = node->starts[middle], size = node->starts[middle + 1] - start - node->link_size;
-        const uint64_t head = head_of_cell(text + start, size);
-        bool precedes = head < wanted_head;
-        if (__builtin_expect(head == wanted_head || !has_heads, 0)) {
+        const uint64_t word = word_of_cell(text + start, size);
+        bool precedes = word < wanted_word;
+        if (__builtin_expect(word == wanted_word || !compares_words, 0)) {
             before.key = bzd_key_rest(heap, text + start, size, prefix);
             precedes = bzd_key_bound_precedes(&before, &rest);
         }

@@ -3,8 +3,7 @@
 #include <stdint.h>
 #include <string.h>
 
-/* This is the method of bzd_copy_long() in lib/base/bytes.c, which explains it and is private to the library.
- */
+/* The library has a private function with the same method. lib/base/bytes.c explains the reason. */
 void bzs_copy_long(void *to, const void *from, size_t size) {
     enum { PIECE = 2048 };
     if (size > PIECE && ((uintptr_t)to - (uintptr_t)from - 1) % 4096 < 31)

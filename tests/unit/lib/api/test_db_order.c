@@ -304,6 +304,22 @@ Test(order, a_short_scan_locks_only_the_first_shard_and_those_of_its_keys) {
     cr_assert_leq(shards_locked_by_scan(2, BLITZDB_KEYS_WITH_EXPIRED), 3);
 }
 
+static void advance_clock(void *, const blitzdb_scan_entry *) {
+    mem_env_advance_ms(disk, 1);
+}
+
+Test(order, a_long_scan_judges_all_expiry_times_at_one_instant) {
+    const blitzdb_key_range range = {.struct_size = sizeof range};
+    char key[KEY_MAX];
+    size_t count = 0;
+    mem_env_set_now_ms(disk, 0);
+    write_numbered(300, 1, 3, true);
+    for (unsigned i = 0; i < 300; i++)
+        OK(blitzdb_expire_at(db, key, (size_t)snprintf(key, sizeof key, "%03u", i), 50, 0));
+    OK(blitzdb_order_scan(db, &range, advance_clock, NULL, &count));
+    cr_assert_eq(count, 300);
+}
+
 Test(order, any_block_may_be_refused) {
     for (unsigned nth = 1; refuse_in == 0; nth++) {
         refuse_in = nth;

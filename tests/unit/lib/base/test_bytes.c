@@ -46,10 +46,6 @@ Test(slice, differs_in_any_byte) {
 }
 
 /* A fresh buffer is empty and owns nothing. */
-Test(copy, is_exact_at_every_distance) {
-    check_long_copies(bzd_copy_long);
-}
-
 Test(buffer, begins_empty) {
     struct bzd_buffer buffer;
     bzd_buffer_init(&buffer, blitzdb_env_default());
@@ -187,4 +183,8 @@ Test(buffer, leaves_the_room_of_the_caller) {
     cr_assert(buffer.data != room && buffer.size == 3 && buffer.capacity >= 1003);
     cr_assert_arr_eq(buffer.data, "abc", 3);
     bzd_buffer_free_beyond(&buffer, room);
+}
+
+Test(copy, is_exact_at_every_distance) {
+    check_long_copies(bzd_copy_long);
 }
