@@ -133,14 +133,21 @@ note() {
     echo "$1: $2 passed, $3 failed${4:-}" >>"$scratch/summary"
 }
 
+# configure PRESET: if the compiler of a folder changes, CMake succeeds but drops all other variables, such as the flags
+# of a sanitizer. A second run sets them.
+configure() {
+    for _ in first second; do
+        cmake --preset "$1" -DBLITZDB_REQUIRE_FEATURES=ON -DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld || return 1
+        ! grep -q '^BLITZDB_REQUIRE_FEATURES:[A-Z]*=ON$' "build/$1/CMakeCache.txt" || return 0
+    done
+    return 1
+}
+
 # build PRESET NICENESS: the documentation has a folder of its own, because dev is tested while it is made.
 build() {
     case $1 in
     docs) cmake --preset dev -B build/docs && nice -n "$2" cmake --build build/docs --target docs ;;
-    *)
-        cmake --preset "$1" -DBLITZDB_REQUIRE_FEATURES=ON -DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld &&
-            nice -n "$2" cmake --build --preset "$1" --parallel "$jobs"
-        ;;
+    *) configure "$1" && nice -n "$2" cmake --build --preset "$1" --parallel "$jobs" ;;
     esac
 }
 
@@ -166,8 +173,9 @@ test_commands() {
     find "build/$1" -name CTestTestfile.cmake -exec sed -n "s|/build/$1\b||g; s|^add_test(||p" {} + | sort
 }
 
-# These tests check more without a sanitizer: LuaJIT's own allocator, small stacks, and the memory of a process.
-needs_plain_build='/(script|interpreter|function|embedding|end_to_end|bad_files)|^unit/connection$'
+# These tests check more without a sanitizer: LuaJIT's own allocator, small stacks, and the memory of a process. The
+# unit tests are repeated too, because dev is compiled by GCC and the sanitizer presets by clang.
+needs_plain_build='/(script|interpreter|function|embedding|end_to_end|bad_files)|^unit/'
 
 # Prints a pattern of the tests that dev need not repeat. Preset asan has the same assertions and invariants as dev.
 covered_by_asan() {
@@ -254,10 +262,14 @@ require_version Node.js 26 "$(node -p process.versions.node)" || exit 1
 install_missing "$needed_to_build" || exit 1
 install_libraft || exit 1
 echo "== building $*"
-exec 3<&0 # The installation reads this instead of the pipe, because sudo may have to ask for a password.
+# The installation reads the terminal instead of the pipe, because sudo may have to ask for a password.
+[ -t 0 ] && input=/dev/tty || input=/dev/null
 build_all "$@" | {
-    install_test_tools <&3 || exit 1
-    exec 3<&-
+    if ! install_test_tools <"$input"; then
+        echo "The installation has failed. The script ends when the current build has ended." >&2
+        note tools 0 1 " (installation)"
+        exit 1
+    fi
     while read -r preset status; do
         finish "$preset" "$status"
     done
