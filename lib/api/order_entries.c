@@ -19,7 +19,7 @@ struct fetching {
     blitzdb_scan_fn fn;       /**< the caller's callback */
     void *user;
     size_t count;
-    size_t key_locks; /**< For this many of the keys, the key's shard has been locked once more. */
+    size_t key_locks; /**< The first `key_locks` keys each hold one read lock on their shard. */
     struct bzd_slice keys[FETCHED_AT_ONCE];
     struct bzd_shard *shards[FETCHED_AT_ONCE];
     struct bzd_probe probes[FETCHED_AT_ONCE];
@@ -38,7 +38,7 @@ static void hash_keys(struct fetching *fetching) {
     }
 }
 
-/** Locks the shard of each key, some of them several times. Returns false if one of them is busy. */
+/** Takes one read lock per key, so a shard may be locked several times. Returns false if a shard is busy. */
 static bool lock_shards_of_keys(struct fetching *fetching) {
     const size_t count = fetching->count;
     size_t locked = 0;
@@ -135,7 +135,7 @@ static bool find_entries(struct fetching *fetching, bool is_last) {
     if (needs_all || !needs_more_keys(fetching))
         return true;
     const bool is_locked = lock_all_shards(fetching);
-    fetching->now_ms = bzd_clock_ms(fetching->db); /* The earlier time was before these locks. */
+    fetching->now_ms = bzd_clock_ms(fetching->db); /* More keys may have expired meanwhile. */
     return is_locked;
 }
 
