@@ -154,6 +154,10 @@ static void fill_snapshot_stats(struct bzd_core *core, blitzdb_stats_info *stats
     /* This is read first: a caller that sees no snapshot running also sees the result of the last one. */
     stats->snapshot_running = bzd_checkpoint_is_running(checkpoint);
     stats->snapshots = atomic_load(&checkpoint->finished);
+    /* Likewise, a caller that sees its changes saved also sees the time and size of that snapshot. */
+    uint64_t saved_writes = atomic_load(&checkpoint->changes);
+    stats->writes = bzd_store_count_writes(&core->store);
+    stats->changes_since_snapshot = stats->writes - saved_writes;
     stats->last_snapshot_ms = atomic_load(&checkpoint->finished_ms);
     stats->last_snapshot_status = atomic_load(&checkpoint->status);
     stats->last_snapshot_took_ms = atomic_load(&checkpoint->took_ms);
@@ -196,8 +200,6 @@ blitzdb_status blitzdb_stats(blitzdb *db, blitzdb_stats_info *stats) {
     fill_snapshot_stats(core, &filled);
     fill_store_stats(&core->store, &filled);
     fill_log_stats(core, &filled);
-    filled.writes = bzd_store_count_writes(&core->store);
-    filled.changes_since_snapshot = bzd_checkpoint_changes_since(&core->checkpoint);
     filled.memory_bytes = filled.arena_bytes + filled.table_bytes + filled.log_buffer_bytes;
     filled.struct_size = stats->struct_size;
     memcpy(stats, &filled, filled.struct_size);

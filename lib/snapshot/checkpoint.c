@@ -465,10 +465,11 @@ static void note_result(const struct attempt *attempt, blitzdb_status status, ui
     atomic_store(&checkpoint->status, status);
     if (status != BLITZDB_OK)
         return;
-    atomic_store(&checkpoint->changes, changes);
     atomic_store(&checkpoint->finished_ms, env->now_ms(env->user));
     atomic_store(&checkpoint->took_ms, (now_ns - atomic_load(&checkpoint->progress.began_ns)) / 1000000);
     atomic_store(&checkpoint->size_bytes, atomic_load(&checkpoint->progress.bytes));
+    /* Programs poll these two, so they come last. blitzdb_stats() reads them in the reverse order. */
+    atomic_store(&checkpoint->changes, changes);
     atomic_fetch_add(&checkpoint->finished, 1);
 }
 

@@ -60,6 +60,7 @@ static void begin_saving(struct bzs_keeper *keeper, unsigned kinds) {
         return;
     keeper->snapshots_before = stats.snapshots;
     keeper->last_snapshot_before_ms = stats.last_snapshot_ms;
+    keeper->saved_writes_before = stats.writes - stats.changes_since_snapshot;
 }
 
 /**
@@ -287,9 +288,10 @@ enum bzs_save_verdict bzs_keeper_request_snapshot(struct bzs_keeper *keeper, enu
 static void complete_status(const struct bzs_keeper *keeper, struct bzs_save_status *status) {
     blitzdb_stats_info *stats = &status->stats;
     unsigned kinds = kinds_in_progress(keeper);
-    if (keeper->running != 0) {
+    if (keeper->running != 0) { /* As in Redis, the whole result of a save appears when it ends. */
         stats->snapshots = keeper->snapshots_before;
         stats->last_snapshot_ms = keeper->last_snapshot_before_ms;
+        stats->changes_since_snapshot = stats->writes - keeper->saved_writes_before;
     }
     if (stats->last_snapshot_status == BLITZDB_CANCELED && keeper->has_failed)
         stats->last_snapshot_status = BLITZDB_IO; /* Canceling does not clear an earlier failure. */

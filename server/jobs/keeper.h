@@ -70,10 +70,11 @@ struct bzs_keeper {
     unsigned requested; /**< the kinds that wait for the keeper's job */
     unsigned running;   /**< the kinds that a thread of the server is writing */
     unsigned forced;    /**< the kinds that bzs_keeper_snapshot_next() is writing, or is about to */
-    uint64_t snapshots_before, rewrites, rewrite_failures;
-    /** This field and `snapshots_before` hold the library's statistics from before the running snapshot. */
-    int64_t last_snapshot_before_ms;
+    uint64_t rewrites, rewrite_failures;
     bool stopping;
+    /* These three hold the library's statistics from before the running snapshot. */
+    uint64_t snapshots_before, saved_writes_before;
+    int64_t last_snapshot_before_ms;
 
     /* Only the periodic job uses these fields. */
     uint64_t snapshots_seen;

@@ -15,6 +15,7 @@ from server_process import ServerProcess, stopped_at_end
 from wire import Client, Failure, encode, expect, receive_rest
 
 SAVING, REWRITING, SCHEDULED = "rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled"
+CHANGES = "rdb_changes_since_last_save"
 COMMANDS = (("BGSAVE", SAVING, "rdb_saves"), ("BGREWRITEAOF", REWRITING, "aof_rewrites"))
 SNAPSHOTS_ONLY = ("--appendonly", "no", "--save", "3600 1")
 FLUSH_SCRIPT = "redis.call('flushall') return redis.call('set', 'new', 1)"
@@ -54,14 +55,14 @@ def check_polling(client):
     """Each INFO after the reply shows either a snapshot in progress or its result, and never both."""
     for command, flag, counter in COMMANDS * 10:
         same(client.ask("SET", "k", 1), b"OK")
-        before = int(client.info("persistence")[counter])
+        before, changes = map(int, fields(client, counter, CHANGES))
         send(client, [command], ["INFO", "persistence"])
         expect(client.read().endswith(b"started"), command + " starts")
         info = dict(line.split(":") for line in client.read().decode().split()[2:])
         while info[flag] == "1":
-            same(int(info[counter]), before)
+            same((int(info[counter]), int(info[CHANGES])), (before, changes))
             info = client.info("persistence")
-        same((int(info[counter]), info["rdb_changes_since_last_save"]), (before + 1, "0"))
+        same((int(info[counter]), info[CHANGES]), (before + 1, "0"))
 
 
 def polling(options):
@@ -170,7 +171,7 @@ def flushall_during_a_snapshot(options):
         same(fields(other, SAVING), ["1"])
         server.open()
         same(client.read(), b"OK")
-        same(fields(client, SAVING, "rdb_changes_since_last_save"), ["0", "0"])
+        same(fields(client, SAVING, CHANGES), ["0", "0"])
         same(keys_after_crash(server), [])
 
 
