@@ -37,7 +37,8 @@ set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_C_VISIBILITY_PRESET hidden)
-# Files have static functions of the same name, so they are never put together, whatever a project around wants.
+# CMake must not join sources by itself, because they use the same private names. See lib/unity.cmake.
+set(wants_unity_build ${CMAKE_UNITY_BUILD})
 set(CMAKE_UNITY_BUILD OFF)
 
 # Programs and libraries are found in one place each, wherever their sources are.
@@ -53,6 +54,11 @@ endif()
 # All that the library needs beside the C library.
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
+
+# Python makes the single-file build and the manual pages, and chooses the batches of a unity build.
+if(stands_alone OR BLITZDB_BUILD_DOCS OR wants_unity_build)
+    find_package(Python3 COMPONENTS Interpreter QUIET)
+endif()
 
 # What every C file of the tree is compiled with: the names of POSIX and Linux that strict C hides, and warnings
 # (as errors only where a preset says so). A project around BlitzDB that makes errors of warnings chose its own.
@@ -100,7 +106,9 @@ add_custom_target(blitzdb-installed)
 
 include(lib/features.cmake)
 # A release build whose flags ask for no optimization, such as Debian's noopt, gets none.
-if(" ${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_RELEASE} " MATCHES ".* -O(.)" AND NOT CMAKE_MATCH_1 STREQUAL "0")
+string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
+if((CMAKE_CONFIGURATION_TYPES OR build_type STREQUAL "RELEASE")
+   AND " ${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_RELEASE} " MATCHES ".* -O(.)" AND NOT CMAKE_MATCH_1 STREQUAL "0")
     set(blitzdb_tunes_release TRUE)
 endif()
 
@@ -111,6 +119,9 @@ foreach(part IN ITEMS SERVER DOCS EXAMPLES TESTS)
         add_subdirectory(${folder})
     endif()
 endforeach()
+if(wants_unity_build)
+    include(lib/unity.cmake)
+endif()
 blitzdb_report_features()
 
 if(NOT BLITZDB_INSTALL)

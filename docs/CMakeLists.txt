@@ -2,7 +2,6 @@
 # manual pages of the library (built and installed with it). In the site warnings are errors: an undocumented argument
 # of the public API does not build.
 find_package(Doxygen QUIET)
-find_package(Python3 COMPONENTS Interpreter QUIET)
 set(has_tools FALSE)
 if(DOXYGEN_FOUND AND Python3_FOUND)
     set(has_tools TRUE)

@@ -119,7 +119,6 @@ generate_export_header(
 # The single-file build: blitzdb.c and blitzdb.h, to be compiled with a program. The tests compile it, so it is made
 # with everything else where they are built.
 if(stands_alone)
-    find_package(Python3 COMPONENTS Interpreter QUIET)
     if(Python3_Interpreter_FOUND)
         get_target_property(source_paths blitzdb_internal SOURCES)
         set(single ${PROJECT_BINARY_DIR}/amalgamation)

@@ -22,9 +22,10 @@ check() {
     trap 'rm -rf "$scratch"' EXIT
     packages=${1:-$scratch/packages}
     # What a debugger needs takes as long as the rest, and nobody looks at it here. Nor need the packages be small, or
-    # the programs fast.
+    # the programs fast. A unity build halves the time for compiling them.
+    echo 'set(CMAKE_UNITY_BUILD ON)' >"$scratch/unity.cmake"
     [ $# = 1 ] || DEB_BUILD_OPTIONS="noautodbgsym noopt" DEB_CFLAGS_STRIP=-g DPKG_DEB_COMPRESSOR_TYPE=gzip \
-        sh "$here/debian.sh" "$packages"
+        CMAKE_TOOLCHAIN_FILE=$scratch/unity.cmake sh "$here/debian.sh" "$packages"
     # Formatting the library's 500 manual pages would take a minute. The test integration/manuals checks them instead.
     lintian --allow-root --fail-on error --dont-check-part documentation/manual "$packages"/*.changes
     lintian --allow-root --fail-on error --check-part documentation/manual "$packages"/blitzdb-server_*.deb \

@@ -42,7 +42,7 @@ END
 PKG_CONFIG_LIBDIR=$scratch/sodium quietly "$cmake" -S "$source" -B "$scratch/build" -DCMAKE_C_COMPILER=musl-gcc \
     -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_FLAGS_DEBUG= -DBUILD_SHARED_LIBS=OFF -DBLITZDB_BUILD_TESTS=OFF \
     -DCMAKE_EXE_LINKER_FLAGS="-static -Wl,-u,explicit_bzero,--defsym=__explicit_bzero_chk=explicit_bzero" \
-    -DBLITZDB_BUILD_EXAMPLES=OFF -DBLITZDB_BUILD_DOCS=OFF
+    -DBLITZDB_BUILD_EXAMPLES=OFF -DBLITZDB_BUILD_DOCS=OFF -DCMAKE_UNITY_BUILD=ON
 quietly "$cmake" --build "$scratch/build" --parallel 2 --target blitzdb_static blitzdb-server
 
 for program in package/consumer/musl stress/lock_stress; do

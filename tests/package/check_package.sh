@@ -145,7 +145,7 @@ needs_library() {
 check_subdirectory() {
     # shellcheck disable=SC2016 # $ORIGIN is for the loader
     use_cmake -DBLITZDB_SOURCE_DIR="$source" -DCMAKE_BUILD_TYPE=Debug -DBUILD_SHARED_LIBS=ON -DCMAKE_INTERPROCEDURAL_OPTIMIZATION=ON \
-        -DCMAKE_INSTALL_RPATH='$ORIGIN/../lib' -DCMAKE_INSTALL_LIBDIR=lib
+        -DCMAKE_INSTALL_RPATH='$ORIGIN/../lib' -DCMAKE_INSTALL_LIBDIR=lib -DCMAKE_UNITY_BUILD=ON
     needs_library "$scratch/build/consumer_blitzdb"
     use_installed
     test ! -e "$prefix/include"
@@ -161,7 +161,7 @@ check_fetch() {
     unset GIT_DIR GIT_WORK_TREE
     set -- -DBLITZDB_REPOSITORY="file://$scratch/upstream" -DCMAKE_UNITY_BUILD=ON -DCMAKE_EXPORT_COMPILE_COMMANDS=ON
     configure "$@"
-    grep '"command".* -DNDEBUG .* -O3 .*/lib/table/table\.c"' "$scratch/build/compile_commands.json" >/dev/null
+    grep '"command".* -DNDEBUG .* -O3 .*/Unity/unity_lib_table_' "$scratch/build/compile_commands.json" >/dev/null
     # The settings of the project around are as they were.
     if grep '"command".* -O.*consumer' "$scratch/build/compile_commands.json"; then
         exit 1

@@ -9,7 +9,6 @@ reports instead. The other is a signal handler's call of a function in another s
 """
 
 import json
-import re
 import shlex
 import subprocess
 import sys
@@ -17,11 +16,9 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "lib"))
-from amalgamate import Source  # noqa: E402
+from unity import batches_of  # noqa: E402
 
 JOINED_FOLDERS = (ROOT / "lib", ROOT / "server")
-# A macro in front of an include may configure that header, which a batch reads only once.
-CONFIGURES_HEADER = re.compile(r"^#\s*(define|undef)\b.*^#\s*include\b", re.MULTILINE | re.DOTALL)
 
 
 def options_of(entry):
@@ -30,32 +27,13 @@ def options_of(entry):
     return (*words[1 : words.index("-o")], "-iquote", str(Path(entry["file"]).parent))
 
 
-def can_be_joined(path):
-    is_product = any(path.is_relative_to(folder) for folder in JOINED_FOLDERS)
-    text = path.read_text(encoding="utf-8")
-    # A pragma would also turn a warning off for the later sources.
-    return is_product and "#pragma GCC diagnostic" not in text and not CONFIGURES_HEADER.search(text)
-
-
-def batches_of(paths):
-    """Divides sources into lists in which no private name is defined twice."""
-    batches = []
-    for source in map(Source, paths):
-        for batch in batches:
-            if not any(source.names & other.names for other in batch):
-                batch.append(source)
-                break
-        else:
-            batches.append([source])
-    return batches
+def is_product(path):
+    return any(path.is_relative_to(folder) for folder in JOINED_FOLDERS)
 
 
 def text_of(batch):
-    """Joins sources. Each ends with at least one #undef, after which clang-tidy allows the same includes again."""
-    return "".join(
-        source.path.read_text(encoding="utf-8") + "".join(f"#undef {name}\n" for name in (*source.macros(), "NOTHING"))
-        for source in batch
-    )
+    """Joins sources. Each ends with an #undef, after which clang-tidy allows the same includes again."""
+    return "".join(path.read_text(encoding="utf-8") + "#undef NOTHING\n" for path in batch)
 
 
 def is_clean(program, build):
@@ -73,11 +51,11 @@ def is_clean(program, build):
     joined = build / "lint_batch.c"
     clean = True
     for options, paths in groups.items():
-        for batch in batches_of(filter(can_be_joined, sorted(paths))):
+        for batch in batches_of(filter(is_product, sorted(paths))):
             joined.write_text(text_of(batch), encoding="utf-8")
             # One source may shadow a name of another. The build itself checks each source for that.
             if check([joined], (*options, "-Wno-shadow"), subprocess.DEVNULL):
-                paths.difference_update(source.path for source in batch)
+                paths.difference_update(batch)
         if paths and not check(sorted(paths), options):
             clean = False
     return clean
