@@ -35,7 +35,6 @@ set(hot
     "^index/(pairs|words)"
     "^json/(parser|node)"
     "^memory/arena[.]"
-    "^os/rwlock"
     "^query/(hits|key_batch|field_distance)"
     "^store/shard(_partitions)?[.]"
     "^strings/(bit_|hyperloglog_registers)"

@@ -296,13 +296,13 @@ static bool find(struct bzd_heap *heap, size_t size, size_t most, struct bzd_spa
 }
 
 bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block, size_t useful_size) {
-    const size_t most = block->size + block->size / 8;
+    const size_t most = bzd_heap_fitting_size_max(block->size);
     const bool takes_more = useful_size > most && heap->arenas->scarcity == BZD_UNLIMITED;
     return find(heap, block->size, takes_more ? useful_size : most, block);
 }
 
-bool bzd_heap_has_spare(struct bzd_heap *heap, size_t size) {
-    return find(heap, size, size + size / 8, NULL);
+bool bzd_heap_has_spare(struct bzd_heap *heap, size_t least, size_t most) {
+    return find(heap, least, most, NULL);
 }
 
 /** Frees the oldest spare if it has been kept for at least this many rounds, and returns whether it did. */

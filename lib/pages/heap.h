@@ -133,14 +133,19 @@ uint64_t bzd_heap_collect(struct bzd_heap *heap);
 /** Frees dropped blocks until it has freed this many bytes, or none are left. */
 void bzd_heap_collect_bytes(struct bzd_heap *heap, uint64_t bytes);
 
+/** Returns the size of the largest spare that any block of `size` bytes may take. */
+static inline size_t bzd_heap_fitting_size_max(size_t size) {
+    return size + size / 8;
+}
+
 /**
  * Takes a spare that has at least `block->size` bytes and at most an eighth more, and stores it in `block`.
  * Returns false if there is none. If memory is not limited, the spare may also have up to `useful_size`
  * bytes.
  */
 bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block, size_t useful_size);
-/** Returns true if bzd_heap_take_spare() would find a spare for a block of `size` bytes. */
-bool bzd_heap_has_spare(struct bzd_heap *heap, size_t size);
+/** Returns true if a spare of `least` to `most` bytes is ready for reuse. */
+bool bzd_heap_has_spare(struct bzd_heap *heap, size_t least, size_t most);
 /** Frees the oldest spare. Returns false if there is none. */
 bool bzd_heap_free_oldest_spare(struct bzd_heap *heap);
 /**

@@ -11,12 +11,23 @@ static bool rewrite(struct bzd_shard *shard, bzd_ref ref, struct bzd_patch patch
     return true;
 }
 
+size_t bzd_patched_capacity(size_t old_size, size_t size) {
+    enum { SPARE_MAX = 256 * 1024 };
+    if (old_size == 0 || size <= old_size || size <= BZD_INLINE_STRING_MAX)
+        return size;
+    /* The spare room is a quarter of the size. Large pieces would soon use that up, so they get more. */
+    size_t spare = old_size >= BZD_LARGE_PIECE && size - old_size >= BZD_LARGE_PIECE ? size : size / 4;
+    if (spare > SPARE_MAX)
+        spare = size / 16 > SPARE_MAX ? size / 16 : SPARE_MAX;
+    return size + spare;
+}
+
 bool bzd_patched_make_room(struct bzd_heap *heap, struct bzd_string_blob *blob, struct bzd_patch patch) {
     if (bzd_patch_end(patch) <= blob->capacity)
         return true;
     /* A copy is cheaper than a gap that is longer than the string, because a new mapping is zeroed already.
      */
-    return patch.offset / 2 <= blob->size &&
+    return patch.offset / 2 <= blob->size && !bzd_string_blob_prefers_spare(heap, patch) &&
            bzd_string_blob_grow(heap, blob, bzd_patch_end(patch) + BZD_PATCHED_GROWTH);
 }
 

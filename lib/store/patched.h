@@ -11,14 +11,7 @@
  * Returns the capacity for a string that a patch resizes from `old_size` to `size` bytes. A string that grows
  * gets spare room, so that a series of appends copies each byte a constant number of times.
  */
-static inline size_t bzd_patched_capacity(size_t old_size, size_t size) {
-    /* The spare room is a quarter of the size up to this limit, but at least a sixteenth. */
-    enum { QUARTER_MAX = 256 * 1024 };
-    const size_t spare = size / 4 < QUARTER_MAX    ? size / 4
-                         : size / 16 > QUARTER_MAX ? size / 16
-                                                   : QUARTER_MAX;
-    return old_size > 0 && size > old_size && size > BZD_INLINE_STRING_MAX ? size + spare : size;
-}
+size_t bzd_patched_capacity(size_t old_size, size_t size);
 
 /** The spare room that a blob gets when it grows in place. */
 enum { BZD_PATCHED_GROWTH = 128 * 1024 };

@@ -19,11 +19,26 @@ static struct bzd_arena *arena_of(struct bzd_heap *heap, const struct bzd_string
     return &heap->arenas[bzd_heap_arena_of(ref_of(blob))];
 }
 
+/**
+ * Returns the size of the largest spare block that a string should take when a patch grows it to `size`
+ * bytes. A string that is built from large pieces will probably fill a much larger block. For other strings
+ * the result is 0.
+ */
+static size_t useful_size_of(size_t size, struct bzd_patch patch) {
+    return patch.bytes.size >= BZD_LARGE_PIECE ? 5 * size / 2 : 0;
+}
+
+/**
+ * Limits the spare blocks that the copies of slowly growing strings leave behind. A string with a mapping of
+ * its own grows in place from now on, so it needs fewer.
+ */
+static void limit_spares(struct bzd_heap *heap, size_t block_size) {
+    if (bzd_heap_spare_bytes(heap) > (block_size > BZD_RUN_SIZE_MAX ? 2 : 4) * block_size)
+        (void)bzd_heap_free_oldest_spare(heap);
+}
+
 /** Allocates new memory for a blob, whose first `written` bytes are about to be written. */
 static bool allocate_block(struct bzd_home home, struct bzd_spare *block, size_t written, bool is_growing) {
-    /* Each copy of a growing string leaves a spare block, so their total size is limited here. */
-    if (is_growing && bzd_heap_spare_bytes(home.heap) > 4 * block->size)
-        (void)bzd_heap_free_oldest_spare(home.heap);
     /*
      * A very large string asks for room to grow from the start, because copying it later would take
      * milliseconds. A growing string gets no huge pages, because it may be a bitmap of which few pages are
@@ -46,6 +61,8 @@ static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, si
     BZD_ASSERT(written <= size);
     BZD_ASSERT(size <= capacity);
     *is_spare_out = bzd_heap_take_spare(home.heap, &block, useful_size);
+    if (!*is_spare_out && capacity > size && useful_size == 0)
+        limit_spares(home.heap, block.size);
     if (!*is_spare_out && !allocate_block(home, &block, written, capacity > size))
         return NULL;
     blob = bzd_heap_at(home.heap, block.ref);
@@ -64,11 +81,9 @@ struct bzd_string_blob *bzd_string_blob_create_unfilled(struct bzd_home home, si
 
 struct bzd_string_blob *bzd_string_blob_create_patched(struct bzd_home home, struct bzd_slice value,
                                                        struct bzd_patch patch, size_t capacity) {
-    enum { LARGE_PIECE = 8 * 1024 };
     const size_t size = bzd_patched_size(value.size, patch);
     const bool has_gap = patch.offset > value.size;
-    /* A string that is built from large pieces will probably fill a much larger spare block. */
-    const size_t useful_size = capacity > size && patch.bytes.size >= LARGE_PIECE ? 2 * capacity : 0;
+    const size_t useful_size = capacity > size ? useful_size_of(size, patch) : 0;
     bool is_spare;
     struct bzd_string_blob *blob =
         allocate(home, has_gap ? value.size : size, size, capacity, useful_size, &is_spare);
@@ -84,6 +99,13 @@ struct bzd_string_blob *bzd_string_blob_create_patched(struct bzd_home home, str
 struct bzd_string_blob *bzd_string_blob_create(struct bzd_home home, struct bzd_slice value,
                                                size_t capacity) {
     return bzd_string_blob_create_patched(home, value, (struct bzd_patch){.bytes.data = ""}, capacity);
+}
+
+bool bzd_string_blob_prefers_spare(struct bzd_heap *heap, struct bzd_patch patch) {
+    const size_t size = bzd_patch_end(patch);
+    /* The copy must be short, and must save the page faults of at least half as many bytes. */
+    return size < BZD_REGION_SIZE && heap->arenas->scarcity == BZD_UNLIMITED &&
+           bzd_heap_has_spare(heap, size + size / 2, useful_size_of(size, patch));
 }
 
 bool bzd_string_blob_grow(struct bzd_heap *heap, struct bzd_string_blob *blob, size_t capacity) {

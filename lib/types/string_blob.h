@@ -46,6 +46,9 @@ static inline size_t bzd_patched_size(size_t size, struct bzd_patch patch) {
  */
 void bzd_patch_write(uint8_t *string, size_t size, struct bzd_patch patch);
 
+/** After an append of at least this size, a string will probably soon be much larger. */
+enum { BZD_LARGE_PIECE = 8 * 1024 };
+
 /** Makes a blob with one owner that holds a copy of `value`. Returns NULL if there is no memory. */
 struct bzd_string_blob *bzd_string_blob_create(struct bzd_home home, struct bzd_slice value, size_t capacity);
 /** Works like bzd_string_blob_create(), but applies a patch to the copy. */
@@ -76,6 +79,11 @@ static inline size_t bzd_string_blob_bytes(const struct bzd_string_blob *blob) {
  * references that the caller accounts for, and no reader has pinned it.
  */
 bool bzd_string_blob_is_private(struct bzd_heap *heap, const struct bzd_string_blob *blob, unsigned owners);
+/**
+ * Returns true if a string that a patch extends should be copied into a spare block instead of growing in
+ * place. The spare has its pages already, and a copy takes far less time than the faults of fresh pages.
+ */
+bool bzd_string_blob_prefers_spare(struct bzd_heap *heap, struct bzd_patch patch);
 /**
  * Raises the capacity of a private blob without moving it, and returns whether that was possible. The blob
  * needs a block from bzd_arena_alloc_growable() for that.

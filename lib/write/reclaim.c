@@ -223,7 +223,8 @@ static void rest(struct bzd_core *core, uint64_t demand) {
 
 /** Predicts the footprint after a write. Its `growth` adds nothing if the heap has a spare block for it. */
 static uint64_t footprint_after(struct bzd_core *core, uint64_t demand, size_t growth) {
-    return footprint_of(core) + demand - (bzd_heap_has_spare(&core->store.heap, growth) ? growth : 0);
+    const bool has_spare = bzd_heap_has_spare(&core->store.heap, growth, bzd_heap_fitting_size_max(growth));
+    return footprint_of(core) + demand - (has_spare ? growth : 0);
 }
 
 /**

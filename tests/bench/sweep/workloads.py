@@ -83,6 +83,7 @@ def strings() -> Iterator[Workload]:
     yield row("mset-large", lambda s: ("MSET", "text", noise(s.size), "other", noise(s.size)), **HEAVY)
     yield row("set-getdel-large", lambda s: [("SET", "other", noise(s.size)), "GETDEL other"], **HEAVY)
     yield row("append-del-large", lambda s: [("APPEND", "upload", noise(s.size))] * 4 + ["DEL upload"], pipeline=2, clients=1)
+    yield row("upload", lambda s: [("APPEND", "upload", noise(s.size // 2))] * 25 + ["DEL upload"], pipeline=1, clients=1)
     yield row("getrange", lambda s: f"GETRANGE text {s.number % 5000} {s.number % 5000 + 63}")
     yield row("setrange", lambda s: f"SETRANGE text {s.any // 2} {s.number:016}")
     yield row("append", lambda s: "APPEND text 12345678")

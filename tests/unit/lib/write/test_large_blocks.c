@@ -97,6 +97,49 @@ Test(large_blocks, a_string_is_copied_only_when_it_has_quadrupled) {
         cr_assert(has_only(entry.value, LARGE + (size_t)i * PIECE, PIECE, i));
 }
 
+/** Returns the capacity of a large string. */
+static size_t capacity_of(const blitzdb_view_entry *entry) {
+    cr_assert_gt(entry->value_size, BZD_INLINE_STRING_MAX);
+    return ((const struct bzd_string_blob *)entry->value - 1)->capacity;
+}
+
+/** Builds "k" from pieces, and returns how often it was copied. No copy has over `percent` of spare room. */
+static unsigned count_copies(size_t piece, size_t size, size_t percent) {
+    const void *address = NULL;
+    unsigned copies = 0;
+    for (size_t built = 0; built < size; built += piece) {
+        OK(blitzdb_append(db, T("k"), all('a'), piece, NULL));
+        const blitzdb_view_entry entry = entry_of(db);
+        copies += address != NULL && entry.value != address;
+        address = entry.value;
+        cr_assert_leq(capacity_of(&entry), entry.value_size * (100 + percent) / 100);
+    }
+    return copies;
+}
+
+/* The limits of the spare room include the rounding to a size class. */
+Test(large_blocks, a_string_of_large_pieces_doubles_its_room) {
+    cr_assert_leq(count_copies(20 * (size_t)KIB, MIB, 125), 5);
+}
+
+Test(large_blocks, a_short_string_gets_little_room_from_a_large_piece) {
+    OK(blitzdb_set(db, T("k"), all('.'), 3000));
+    (void)count_copies(9000, 9000, 50);
+}
+
+Test(large_blocks, a_string_of_small_pieces_gets_little_room) {
+    cr_assert_geq(count_copies(5000, 200 * (size_t)KIB, 50), 10);
+}
+
+Test(large_blocks, short_appends_to_large_strings_leave_few_spares) {
+    enum { STRINGS = 8 };
+    for (int i = 0; i < STRINGS; i++)
+        OK(blitzdb_set(db, &i, sizeof i, all(i), LARGE));
+    for (int i = 0; i < STRINGS; i++)
+        OK(blitzdb_append(db, &i, sizeof i, all(i), 5000, NULL));
+    cr_assert_leq(bzd_heap_spare_bytes(&db->core->store.heap), 4 * (size_t)LARGE);
+}
+
 /** Appends to "k", and checks that the string has not moved. */
 static void expect_append_in_place(void) {
     const blitzdb_view_entry before = entry_of(db);
@@ -230,6 +273,42 @@ Test(large_blocks, strings_that_are_built_in_turn_reuse_their_blocks) {
     const uint64_t mappings = mapping_count();
     build_and_delete();
     cr_assert_eq(mapping_count(), mappings);
+}
+
+/** Builds "k" from `count` different pieces, checks its bytes, and returns its capacity. */
+static size_t build_from_pieces(int count) {
+    for (int i = 0; i < count; i++)
+        OK(blitzdb_append(db, T("k"), all(i), PIECE, NULL));
+    const blitzdb_view_entry entry = entry_of(db);
+    for (int i = 0; i < count; i++)
+        cr_assert(has_only(entry.value, (size_t)i * PIECE, PIECE, i));
+    return capacity_of(&entry);
+}
+
+Test(large_blocks, a_string_of_large_pieces_moves_into_the_block_of_a_deleted_one) {
+    const size_t capacity = build_from_pieces(20);
+    OK(del_text(db, "k"));
+    cr_assert_eq(build_from_pieces(12), capacity);
+
+    const blitzdb_options options = system_options();
+    fixture_reopen(&options);
+    cr_assert(has_only(entry_of(db).value, 11 * (size_t)PIECE, PIECE, 11));
+}
+
+Test(large_blocks, a_string_does_not_move_into_a_block_that_it_would_hardly_fill) {
+    const size_t capacity = build_from_pieces(20);
+    OK(del_text(db, "k"));
+    cr_assert_lt(build_from_pieces(8), capacity);
+}
+
+Test(large_blocks, a_string_grows_in_place_under_a_memory_limit) {
+    OK(blitzdb_set_memory_limit(db, 100 * (uint64_t)MIB, BLITZDB_EVICTION_NONE));
+    const void *address = set_growing();
+    OK(blitzdb_append(db, T("other"), all('.'), LARGE, NULL));
+    OK(blitzdb_append(db, T("other"), all('.'), LARGE, NULL));
+    OK(del_text(db, "other"));
+    OK(blitzdb_append(db, T("k"), all('x'), 3 * (size_t)PIECE, NULL));
+    cr_assert_eq(entry_of(db).value, address);
 }
 
 /* -- Pinned strings ---------------------------------------------------------------------------------- */
