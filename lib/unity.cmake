@@ -1,10 +1,12 @@
 # Supports CMAKE_UNITY_BUILD, which saves the time for reading the same headers again for each source. CMake's own
-# batches would not compile, because sources use the same private names, so unity.py chooses the batches. CMake still
-# compiles a source alone if it has options of its own, as nearly all have in a release build.
+# batches would not compile, because sources use the same private names, so unity.py chooses the batches.
 
-# Meson would compile both the batches and their sources.
-if(NOT Python3_Interpreter_FOUND OR DEFINED MESON_PRELOAD_FILE)
-    message(STATUS "BlitzDB: CMAKE_UNITY_BUILD is ignored, because it needs python3 and does not work under Meson")
+# A release build has options for each source. Meson would compile both the batches and their sources.
+if(blitzdb_tunes_release OR DEFINED MESON_PRELOAD_FILE)
+    message(STATUS "BlitzDB: CMAKE_UNITY_BUILD is ignored in a build with a Release configuration, and under Meson")
+    return()
+elseif(NOT Python3_Interpreter_FOUND OR Python3_VERSION VERSION_LESS 3.10)
+    message(STATUS "BlitzDB: CMAKE_UNITY_BUILD is ignored, because it needs Python 3.10 or later")
     return()
 endif()
 

@@ -19,7 +19,7 @@ from amalgamate import Source
 CONFIGURES_HEADER = re.compile(r"^#\s*(define|undef)\b.*^#\s*include\b", re.MULTILINE | re.DOTALL)
 
 
-class Member:
+class Candidate:
     """What decides which other sources a source can be joined with."""
 
     def __init__(self, path: Path) -> None:
@@ -31,25 +31,25 @@ class Member:
         self.words = set(re.findall(r"\w+", text))
         self.functions = set(re.findall(r"^(?:\w[^=;{]*?\W)?(\w+)\(", text, re.MULTILINE))
         # A pragma would also turn a warning off for the later sources.
-        self.stands_alone = "#pragma GCC diagnostic" in text or bool(CONFIGURES_HEADER.search(text))
+        self.needs_own_unit = "#pragma GCC diagnostic" in text or bool(CONFIGURES_HEADER.search(text))
 
-    def conflicts_with(self, other: "Member") -> bool:
+    def conflicts_with(self, other: "Candidate") -> bool:
         return bool(self.private_names & other.private_names or self.macros & other.words or self.words & other.macros)
 
 
 def batches_of(paths: Iterable[Path], wrapped: frozenset[str] = frozenset()) -> list[list[Path]]:
     """Puts each source into the first batch of its folder with which it has no conflict."""
-    batches: list[list[Member]] = []
-    for member in map(Member, paths):
-        if member.stands_alone or member.functions & wrapped:
+    batches: list[list[Candidate]] = []
+    for candidate in map(Candidate, paths):
+        if candidate.needs_own_unit or candidate.functions & wrapped:
             continue
         for batch in batches:
-            if batch[0].path.parent == member.path.parent and not any(map(member.conflicts_with, batch)):
-                batch.append(member)
+            if batch[0].path.parent == candidate.path.parent and not any(map(candidate.conflicts_with, batch)):
+                batch.append(candidate)
                 break
         else:
-            batches.append([member])
-    return [[member.path for member in batch] for batch in batches]
+            batches.append([candidate])
+    return [[candidate.path for candidate in batch] for batch in batches]
 
 
 def functions_wrapped_by(tests: Path) -> frozenset[str]:
