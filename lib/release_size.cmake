@@ -36,7 +36,7 @@ set(hot
     "^json/(parser|node)"
     "^memory/arena[.]"
     "^query/(hits|key_batch|field_distance)"
-    "^store/shard(_partitions)?[.]"
+    "^store/shard[.]"
     "^strings/(bit_|hyperloglog_registers)"
     "^table/table[.]"
     "^text/(post|term)"

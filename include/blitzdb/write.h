@@ -115,7 +115,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_increment_double(blitzdb *d
  * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * linear in the new size: the value is written anew, in memory and in the log.
+ * linear in the size of the appended bytes, on average. A string of up to 4 KiB is copied by each call.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_append(blitzdb *db, const void *key, size_t key_size,

@@ -133,7 +133,7 @@ uint64_t bzd_heap_collect(struct bzd_heap *heap);
 /** Frees dropped blocks until it has freed this many bytes, or none are left. */
 void bzd_heap_collect_bytes(struct bzd_heap *heap, uint64_t bytes);
 
-/** Returns the size of the largest spare that any block of `size` bytes may take. */
+/** Returns the size of the largest spare that is a close fit for `size` bytes. */
 static inline size_t bzd_heap_fitting_size_max(size_t size) {
     return size + size / 8;
 }

@@ -108,7 +108,7 @@ static blitzdb_status put_range(struct target target, const struct bzd_entry *en
         bzd_shard_note_put(shard, target.hash);
         return BLITZDB_OK;
     }
-    size_t capacity = bzd_patched_capacity(entry->value.size, bzd_patched_size(entry->value.size, patch));
+    size_t capacity = bzd_patched_capacity(shard->home.heap, entry->value.size, patch);
     bzd_ref ref;
     blitzdb_status status = bzd_patched_make_entry(shard, entry, patch, capacity, &ref);
     if (status == BLITZDB_OK)

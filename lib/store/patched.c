@@ -11,15 +11,21 @@ static bool rewrite(struct bzd_shard *shard, bzd_ref ref, struct bzd_patch patch
     return true;
 }
 
-size_t bzd_patched_capacity(size_t old_size, size_t size) {
-    enum { SPARE_MAX = 256 * 1024 };
-    if (old_size == 0 || size <= old_size || size <= BZD_INLINE_STRING_MAX)
+size_t bzd_patched_capacity(const struct bzd_heap *heap, size_t old_size, struct bzd_patch patch) {
+    enum { USUAL_ROOM_MAX = 256 * 1024 };
+    const size_t size = bzd_patched_size(old_size, patch);
+    if (old_size == 0 || size == old_size || size <= BZD_INLINE_STRING_MAX)
         return size;
-    /* The spare room is a quarter of the size. Large pieces would soon use that up, so they get more. */
-    size_t spare = old_size >= BZD_LARGE_PIECE && size - old_size >= BZD_LARGE_PIECE ? size : size / 4;
-    if (spare > SPARE_MAX)
-        spare = size / 16 > SPARE_MAX ? size / 16 : SPARE_MAX;
-    return size + spare;
+    /*
+     * The room is a quarter of the size. Large pieces would soon use that up, so such a string doubles,
+     * unless its room would count against a memory limit.
+     */
+    const bool doubles = old_size >= BZD_LARGE_PIECE && bzd_string_blob_grows_fast(heap, patch);
+    size_t room = doubles ? size : size / 4;
+    /* A very large string gets more than the usual room, so that it is still copied rarely. */
+    if (room > USUAL_ROOM_MAX)
+        room = size / 16 > USUAL_ROOM_MAX ? size / 16 : USUAL_ROOM_MAX;
+    return size + room;
 }
 
 bool bzd_patched_make_room(struct bzd_heap *heap, struct bzd_string_blob *blob, struct bzd_patch patch) {

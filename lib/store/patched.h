@@ -8,12 +8,12 @@
 #include "store/shard.h"
 
 /**
- * Returns the capacity for a string that a patch resizes from `old_size` to `size` bytes. A string that grows
- * gets spare room, so that a series of appends copies each byte a constant number of times.
+ * Returns the capacity for a string of `old_size` bytes that gets a patch. A string that grows gets extra
+ * room, so that a series of appends copies each byte a constant number of times.
  */
-size_t bzd_patched_capacity(size_t old_size, size_t size);
+size_t bzd_patched_capacity(const struct bzd_heap *heap, size_t old_size, struct bzd_patch patch);
 
-/** The spare room that a blob gets when it grows in place. */
+/** The extra room that a blob gets when it grows in place. */
 enum { BZD_PATCHED_GROWTH = 128 * 1024 };
 
 /** Returns true if a private blob has the capacity for a patch, or has grown in place to get it. */

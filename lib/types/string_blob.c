@@ -19,18 +19,14 @@ static struct bzd_arena *arena_of(struct bzd_heap *heap, const struct bzd_string
     return &heap->arenas[bzd_heap_arena_of(ref_of(blob))];
 }
 
-/**
- * Returns the size of the largest spare block that a string should take when a patch grows it to `size`
- * bytes. A string that is built from large pieces will probably fill a much larger block. For other strings
- * the result is 0.
- */
-static size_t useful_size_of(size_t size, struct bzd_patch patch) {
-    return patch.bytes.size >= BZD_LARGE_PIECE ? 5 * size / 2 : 0;
+/** Returns the size of the largest spare block that a fast-growing string of `size` bytes may take. */
+static size_t useful_size_of(size_t size) {
+    return 5 * size / 2;
 }
 
 /**
- * Limits the spare blocks that the copies of slowly growing strings leave behind. A string with a mapping of
- * its own grows in place from now on, so it needs fewer.
+ * Limits the spare blocks that the copies of slowly growing strings leave behind. The limit is lower for a
+ * blob with a mapping of its own, because such a blob grows in place and will not need a spare.
  */
 static void limit_spares(struct bzd_heap *heap, size_t block_size) {
     if (bzd_heap_spare_bytes(heap) > (block_size > BZD_RUN_SIZE_MAX ? 2 : 4) * block_size)
@@ -53,19 +49,10 @@ static bool allocate_block(struct bzd_home home, struct bzd_spare *block, size_t
     return bzd_heap_alloc_to_fill(home.heap, home.arena, block->size, written, &block->ref) != NULL;
 }
 
-/** Allocates a blob of `size` undefined bytes, of which the caller is about to write the first `written`. */
-static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, size_t size, size_t capacity,
-                                        size_t useful_size, bool *is_spare_out) {
-    struct bzd_string_blob *blob;
-    struct bzd_spare block = {.size = bzd_arena_block_size(sizeof *blob + capacity)};
-    BZD_ASSERT(written <= size);
-    BZD_ASSERT(size <= capacity);
-    *is_spare_out = bzd_heap_take_spare(home.heap, &block, useful_size);
-    if (!*is_spare_out && capacity > size && useful_size == 0)
-        limit_spares(home.heap, block.size);
-    if (!*is_spare_out && !allocate_block(home, &block, written, capacity > size))
-        return NULL;
-    blob = bzd_heap_at(home.heap, block.ref);
+/** Makes a block a blob with one owner and `size` undefined bytes. */
+static struct bzd_string_blob *init_blob(struct bzd_heap *heap, struct bzd_spare block, size_t size) {
+    struct bzd_string_blob *blob = bzd_heap_at(heap, block.ref);
+    BZD_ASSERT(sizeof *blob + size <= block.size);
     blob->head = (struct bzd_head){.owners = 1};
     blob->size = (uint32_t)size;
     blob->capacity = (uint32_t)(block.size - sizeof *blob);
@@ -73,22 +60,34 @@ static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, si
     return blob;
 }
 
+static size_t block_size_of(size_t capacity) {
+    return bzd_arena_block_size(sizeof(struct bzd_string_blob) + capacity);
+}
+
 struct bzd_string_blob *bzd_string_blob_create_unfilled(struct bzd_home home, size_t size) {
-    bool is_spare;
+    struct bzd_spare block = {.size = block_size_of(size)};
     /* The bytes may arrive slowly, so at most one region's size of a very large blob is faulted in now. */
-    return allocate(home, size < BZD_REGION_SIZE ? size : BZD_REGION_SIZE, size, size, 0, &is_spare);
+    const size_t written = size < BZD_REGION_SIZE ? size : BZD_REGION_SIZE;
+    if (!bzd_heap_take_spare(home.heap, &block, 0) && !allocate_block(home, &block, written, false))
+        return NULL;
+    return init_blob(home.heap, block, size);
 }
 
 struct bzd_string_blob *bzd_string_blob_create_patched(struct bzd_home home, struct bzd_slice value,
                                                        struct bzd_patch patch, size_t capacity) {
     const size_t size = bzd_patched_size(value.size, patch);
-    const bool has_gap = patch.offset > value.size;
-    const size_t useful_size = capacity > size ? useful_size_of(size, patch) : 0;
-    bool is_spare;
-    struct bzd_string_blob *blob =
-        allocate(home, has_gap ? value.size : size, size, capacity, useful_size, &is_spare);
-    if (blob == NULL)
+    BZD_ASSERT(size <= capacity);
+    const bool has_gap = patch.offset > value.size, grows = capacity > size;
+    const bool grows_fast = grows && bzd_string_blob_grows_fast(home.heap, patch);
+    struct bzd_spare block = {.size = block_size_of(capacity)};
+    const bool is_spare = bzd_heap_take_spare(home.heap, &block, grows_fast ? useful_size_of(size) : 0);
+    /* For a string of a megabyte, even a large piece may be a small step. */
+    const bool is_small_step = !grows_fast || (size > BZD_RUN_SIZE_MAX && patch.bytes.size < size / 16);
+    if (!is_spare && grows && is_small_step)
+        limit_spares(home.heap, block.size);
+    if (!is_spare && !allocate_block(home, &block, has_gap ? value.size : size, grows))
         return NULL;
+    struct bzd_string_blob *blob = init_blob(home.heap, block, size);
     bzd_copy_long(blob->bytes, value.data, value.size);
     /* A new mapping is already zeroed. Touching all its pages would hold the caller's lock for too long. */
     const bool is_zeroed = !is_spare && bzd_string_blob_bytes(blob) > BZD_REGION_SIZE;
@@ -104,12 +103,12 @@ struct bzd_string_blob *bzd_string_blob_create(struct bzd_home home, struct bzd_
 bool bzd_string_blob_prefers_spare(struct bzd_heap *heap, struct bzd_patch patch) {
     const size_t size = bzd_patch_end(patch);
     /* The copy must be short, and must save the page faults of at least half as many bytes. */
-    return size < BZD_REGION_SIZE && heap->arenas->scarcity == BZD_UNLIMITED &&
-           bzd_heap_has_spare(heap, size + size / 2, useful_size_of(size, patch));
+    return size < BZD_REGION_SIZE && bzd_string_blob_grows_fast(heap, patch) &&
+           bzd_heap_has_spare(heap, size + size / 2, useful_size_of(size));
 }
 
 bool bzd_string_blob_grow(struct bzd_heap *heap, struct bzd_string_blob *blob, size_t capacity) {
-    const size_t old_size = bzd_string_blob_bytes(blob), size = bzd_arena_block_size(sizeof *blob + capacity);
+    const size_t old_size = bzd_string_blob_bytes(blob), size = block_size_of(capacity);
     if (!bzd_arena_grow(arena_of(heap, blob), bzd_heap_in_arena(ref_of(blob)), size))
         return false;
     bzd_mapping_prefault((uint8_t *)blob + old_size, size - old_size);

@@ -49,6 +49,14 @@ void bzd_patch_write(uint8_t *string, size_t size, struct bzd_patch patch);
 /** After an append of at least this size, a string will probably soon be much larger. */
 enum { BZD_LARGE_PIECE = 8 * 1024 };
 
+/**
+ * Returns true if a string that a patch extends should get a much larger block. That needs a large piece, and
+ * a heap without a memory limit.
+ */
+static inline bool bzd_string_blob_grows_fast(const struct bzd_heap *heap, struct bzd_patch patch) {
+    return patch.bytes.size >= BZD_LARGE_PIECE && heap->arenas->scarcity == BZD_UNLIMITED;
+}
+
 /** Makes a blob with one owner that holds a copy of `value`. Returns NULL if there is no memory. */
 struct bzd_string_blob *bzd_string_blob_create(struct bzd_home home, struct bzd_slice value, size_t capacity);
 /** Works like bzd_string_blob_create(), but applies a patch to the copy. */

@@ -119,7 +119,7 @@ static blitzdb_status write_to_copy(struct bzd_txn *txn, struct bzd_txn_key *txn
     const bool is_freed = entry.blob == NULL || owners->are_all || bzd_shard_has_views(txn_key->shard);
     const size_t freed = is_freed ? entry.value.size : 0;
     const size_t key_bytes = txn_key->present ? 0 : entry.key.size;
-    size_t capacity = bzd_patched_capacity(entry.value.size, size);
+    size_t capacity = bzd_patched_capacity(txn_key->shard->home.heap, entry.value.size, patch);
     if (capacity > size && !bzd_patch_has_room(txn, capacity, freed))
         capacity = size;
     if (!bzd_patch_has_room(txn, key_bytes + capacity, freed))

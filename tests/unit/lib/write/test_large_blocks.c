@@ -127,17 +127,33 @@ Test(large_blocks, a_short_string_gets_little_room_from_a_large_piece) {
     (void)count_copies(9000, 9000, 50);
 }
 
+Test(large_blocks, a_string_of_large_pieces_gets_little_room_under_a_memory_limit) {
+    OK(blitzdb_set_memory_limit(db, 100 * (uint64_t)MIB, BLITZDB_EVICTION_NONE));
+    (void)count_copies(20 * (size_t)KIB, MIB, 50);
+}
+
+Test(large_blocks, a_short_write_after_a_gap_gets_little_room) {
+    OK(blitzdb_set(db, T("k"), all('.'), 10000));
+    OK(blitzdb_set_range(db, T("k"), 20000, T("x"), NULL));
+    const blitzdb_view_entry entry = entry_of(db);
+    cr_assert_lt(capacity_of(&entry), 30000);
+}
+
 Test(large_blocks, a_string_of_small_pieces_gets_little_room) {
     cr_assert_geq(count_copies(5000, 200 * (size_t)KIB, 50), 10);
 }
 
 Test(large_blocks, short_appends_to_large_strings_leave_few_spares) {
     enum { STRINGS = 8 };
-    for (int i = 0; i < STRINGS; i++)
-        OK(blitzdb_set(db, &i, sizeof i, all(i), LARGE));
-    for (int i = 0; i < STRINGS; i++)
-        OK(blitzdb_append(db, &i, sizeof i, all(i), 5000, NULL));
-    cr_assert_leq(bzd_heap_spare_bytes(&db->core->store.heap), 4 * (size_t)LARGE);
+    for (size_t piece = 5000; piece <= 20000; piece *= 4) {
+        for (int i = 0; i < STRINGS; i++)
+            OK(blitzdb_set(db, &i, sizeof i, all(i), LARGE));
+        bzd_heap_free_spares(&db->core->store.heap, false);
+        for (int i = 0; i < STRINGS; i++)
+            OK(blitzdb_append(db, &i, sizeof i, all(i), piece, NULL));
+        cr_assert_leq(bzd_heap_spare_bytes(&db->core->store.heap), 4 * (size_t)LARGE);
+        OK(blitzdb_flush_all(db));
+    }
 }
 
 /** Appends to "k", and checks that the string has not moved. */
