@@ -35,8 +35,9 @@ set(hot
     "^index/(pairs|words)"
     "^json/(parser|node)"
     "^memory/arena[.]"
+    "^os/rwlock"
     "^query/(hits|key_batch|field_distance)"
-    "^store/shard[.]"
+    "^store/shard(_partitions)?[.]"
     "^strings/(bit_|hyperloglog_registers)"
     "^table/table[.]"
     "^text/(post|term)"
@@ -82,6 +83,9 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
                --param=min-crossjump-insns=1 -freorder-blocks-algorithm=simple
                -fno-schedule-insns2) # not for the paths of GET and SET
     set(scalar -fno-tree-slp-vectorize) # Outside numeric loops, packing fields into vectors only makes code longer.
+    if(BLITZDB_HAS_X86_OPTIONS) # gcc pads short loops to a cache line even with -fno-align-loops.
+        list(APPEND scalar -mtune-ctrl=^align_tight_loops)
+    endif()
     set(folding_linker gold) # lld cannot run the link-time optimizer of gcc.
     check_linker_flag(C -flto BLITZDB_HAS_LTO)
 endif()
