@@ -66,6 +66,19 @@ enum bzd_scarcity {
     BZD_NEARLY_FULL,
 };
 
+/**
+ * Some workloads free many megabytes and soon allocate them again, for example when they rebuild a collection
+ * in a loop. Faulting the pages in each time would double their cost. So an arena that has had to fault
+ * returned pages in again keeps as many idle pages from then on, until the current period of a second ends.
+ * It keeps none under a memory limit, or if no maintenance has run that would return them.
+ */
+struct bzd_arena_reuse {
+    uint64_t returned_bytes;  /**< returned to the system in this period, and not yet needed again */
+    uint64_t refaulted_bytes; /**< returned to the system in this period, and then needed again */
+    uint64_t peak_bytes;      /**< the most `used_bytes` in this period */
+    uint64_t period_end_ns;   /**< 0 until bzd_arena_trim() begins a period */
+};
+
 struct bzd_arena {
     /* constant after init */
     const blitzdb_env *env;
@@ -97,7 +110,7 @@ struct bzd_arena {
     uint32_t drained_regions;    /**< head of a list: regions being emptied */
     uint32_t region_count;       /**< regions of all kinds */
     uint32_t large_count;        /**< the regions that hold one large block */
-    uint32_t empty_region_count; /**< kept regions without a block: at most one */
+    uint32_t empty_region_count; /**< kept regions without a block: one, or more for `reuse` */
     uint32_t index_low;          /**< every region index below is taken; 0 is never used */
     uint32_t index_end;          /**< every region index from here on was never taken */
     uint32_t trim_index;         /**< region where giving idle pages back goes on */
@@ -114,6 +127,7 @@ struct bzd_arena {
     bool leaves_pages;      /**< The run that was taken last leaves some of its pages untouched. */
     /** The time at which bzd_arena_trim() unmaps the ready regions. Taking a run resets it to 0. */
     uint64_t ready_until_ns;
+    struct bzd_arena_reuse reuse;
     /** The regions that bzd_arena_unlock() will unmap. The list is empty while the mutex is free. */
     struct bzd_region *destroyed;
     struct bzd_condition *call; /**< signalled when a region should be made ready, or NULL */
@@ -263,6 +277,9 @@ void bzd_arena_end_sweep(struct bzd_arena *arena);
  * region if no run has been taken for a second.
  */
 bool bzd_arena_trim(struct bzd_arena *arena);
+
+/** Stops keeping idle pages for reuse (::bzd_arena_reuse), until the arena has learned to keep them again. */
+void bzd_arena_forget_reuse(struct bzd_arena *arena);
 
 /** The number of the drain that goes on, 0: none. No lock. */
 static inline __attribute__((always_inline)) uint32_t bzd_arena_drain(const struct bzd_arena *arena) {

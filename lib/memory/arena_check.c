@@ -177,8 +177,7 @@ static bool totals_agree(const struct bzd_arena *arena, const struct totals *tot
             return false;
     return regions_are_listed(arena, totals->regions_with_room) &&
            drained_are_listed(arena, totals->drained_regions) && totals->regions == arena->region_count &&
-           totals->empty_regions == arena->empty_region_count && totals->empty_regions <= 1 &&
-           totals->idle_bytes == arena->idle_bytes &&
+           totals->empty_regions == arena->empty_region_count && totals->idle_bytes == arena->idle_bytes &&
            totals->used_bytes == atomic_load_explicit(&arena->used_bytes, memory_order_relaxed) &&
            totals->held_bytes == atomic_load_explicit(&arena->held_bytes, memory_order_relaxed);
 }

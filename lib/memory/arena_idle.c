@@ -10,6 +10,8 @@ enum {
     SWEEP_REGIONS = 64, /* regions examined by bzd_arena_trim(), which stops after SWEEP_BYTES */
     SWEEP_BYTES = 256 * 1024,
     READY_NS = 1000000000, /* Pre-faulted regions are unmapped if no run is allocated for this long. */
+    REUSE_PERIOD_NS = 1000000000,
+    REUSE_BYTES_MAX = 32 * 1024 * 1024,
     /*
      * A search through the regions is worthwhile only if the idle bytes exceed this fraction (1/1024) of the
      * bytes in use.
@@ -17,9 +19,38 @@ enum {
     SEARCH_SHIFT = 10,
 };
 
+static uint64_t smaller_of(uint64_t a, uint64_t b) {
+    return a < b ? a : b;
+}
+
+uint64_t bzd_arena_reusable_bytes(const struct bzd_arena *arena) {
+    const struct bzd_arena_reuse *reuse = &arena->reuse;
+    const uint64_t used = atomic_load_explicit(&arena->used_bytes, memory_order_relaxed);
+    /* Runs touch more pages than their blocks fill, so the arena may hold somewhat more than its peak. */
+    const uint64_t most = reuse->peak_bytes + reuse->peak_bytes / 8;
+    if (reuse->period_end_ns == 0 || arena->scarcity != BZD_UNLIMITED || most < used)
+        return 0;
+    return smaller_of(smaller_of(reuse->refaulted_bytes, most - used), REUSE_BYTES_MAX);
+}
+
 static bool has_too_much_idle(const struct bzd_arena *arena, unsigned shift) {
     uint64_t used = atomic_load_explicit(&arena->used_bytes, memory_order_relaxed);
-    return arena->idle_bytes > IDLE_MIN + (used >> shift);
+    return arena->idle_bytes > IDLE_MIN + (used >> shift) + bzd_arena_reusable_bytes(arena);
+}
+
+void bzd_arena_count_taken(struct bzd_arena *arena, size_t bytes, size_t touched_bytes) {
+    struct bzd_arena_reuse *reuse = &arena->reuse;
+    const uint64_t refaulted = smaller_of(bytes - touched_bytes, reuse->returned_bytes);
+    const uint64_t used = atomic_load_explicit(&arena->used_bytes, memory_order_relaxed) + bytes;
+    arena->idle_bytes -= touched_bytes;
+    reuse->returned_bytes -= refaulted;
+    reuse->refaulted_bytes += refaulted;
+    reuse->peak_bytes = used > reuse->peak_bytes ? used : reuse->peak_bytes;
+}
+
+void bzd_arena_count_returned(struct bzd_arena *arena, size_t bytes) {
+    arena->idle_bytes -= bytes;
+    arena->reuse.returned_bytes += bytes;
 }
 
 size_t bzd_region_discard(struct bzd_arena *arena, struct bzd_region *region, unsigned begin, unsigned end) {
@@ -68,7 +99,7 @@ static void trim_region(struct bzd_arena *arena, struct bzd_region *region) {
         return;
     for (unsigned begin = 0; begin < BZD_REGION_SPANS && has_too_much_idle(arena, shift); begin = end) {
         end = bzd_region_next_stretch(region, &begin);
-        arena->idle_bytes -= bzd_region_discard(arena, region, begin, end);
+        bzd_arena_count_returned(arena, bzd_region_discard(arena, region, begin, end));
     }
 }
 
@@ -101,6 +132,12 @@ void bzd_arena_set_scarcity(struct bzd_arena *arena, enum bzd_scarcity scarcity)
     bzd_arena_cache_stop(arena);
 }
 
+void bzd_arena_forget_reuse(struct bzd_arena *arena) {
+    bzd_arena_lock(arena);
+    arena->reuse.period_end_ns = 0;
+    bzd_arena_unlock(arena);
+}
+
 void bzd_arena_begin_sweep(struct bzd_arena *arena) {
     (void)atomic_fetch_add_explicit(&arena->sweeps, 1, memory_order_relaxed);
     bzd_arena_cache_stop(arena);
@@ -113,8 +150,7 @@ void bzd_arena_end_sweep(struct bzd_arena *arena) {
 /**
  * Unmaps the ready regions, which were faulted in ahead of time, if no run has been allocated for ::READY_NS.
  */
-static void drop_ready_if_unused(struct bzd_arena *arena) {
-    const uint64_t now_ns = arena->env->monotonic_ns(arena->env->user);
+static void drop_ready_if_unused(struct bzd_arena *arena, uint64_t now_ns) {
     if (arena->ready_until_ns == 0)
         arena->ready_until_ns = now_ns + READY_NS;
     if (now_ns < arena->ready_until_ns)
@@ -124,16 +160,20 @@ static void drop_ready_if_unused(struct bzd_arena *arena) {
 }
 
 bool bzd_arena_trim(struct bzd_arena *arena) {
+    const uint64_t now_ns = arena->env->monotonic_ns(arena->env->user);
     bzd_arena_lock(arena);
     uint64_t before = arena->idle_bytes;
+    if (now_ns >= arena->reuse.period_end_ns)
+        arena->reuse = (struct bzd_arena_reuse){.period_end_ns = now_ns + REUSE_PERIOD_NS};
+    const bool has_unmapped = arena->empty_region_count > 0 && bzd_region_review_empty(arena);
     for (unsigned i = 0; i < SWEEP_REGIONS && has_too_much_idle(arena, BZD_IDLE_SHIFT); i++) {
         if (before - arena->idle_bytes >= SWEEP_BYTES)
             break;
         trim_next(arena);
     }
     if (arena->ready_count > 0)
-        drop_ready_if_unused(arena);
-    bool trimmed = arena->idle_bytes < before;
+        drop_ready_if_unused(arena, now_ns);
+    bool trimmed = has_unmapped || arena->idle_bytes < before;
     bzd_arena_unlock(arena);
     return trimmed;
 }

@@ -511,7 +511,8 @@ struct bzd_region *bzd_region_take(struct bzd_arena *arena, enum bzd_region_use 
         arena->empty_region_count--;
     region->used_spans = (uint16_t)(region->used_spans + span_count);
     update_room(arena, region);
-    arena->idle_bytes -= bzd_region_touched_bytes(region, span, span + span_count);
+    bzd_arena_count_taken(arena, (size_t)span_count * BZD_SPAN_SIZE,
+                          bzd_region_touched_bytes(region, span, span + span_count));
     bzd_region_discard_tail(arena, region, &region->spans[span], (size_t)span * BZD_SPAN_SIZE + size);
     look_ahead(arena, use);
     *span_out = span;
@@ -520,30 +521,35 @@ struct bzd_region *bzd_region_take(struct bzd_arena *arena, enum bzd_region_use 
 
 /** Destroys a region without a block, which is in no list any more. */
 static void destroy_empty(struct bzd_arena *arena, struct bzd_region *region) {
-    arena->idle_bytes -= bzd_region_touched_bytes(region, 0, BZD_REGION_SPANS);
+    bzd_arena_count_returned(arena, bzd_region_touched_bytes(region, 0, BZD_REGION_SPANS));
     bzd_region_destroy(arena, region);
 }
 
-/** Whether so much is in use that an empty region, whose pages stay, does not matter. */
-static bool may_keep_empty(const struct bzd_arena *arena, const struct bzd_region *region) {
+/**
+ * Returns true if an empty region may stay mapped beside `others`. Any number may stay while the arena keeps
+ * their pages for reuse. Otherwise one may stay, unless it has huge pages, which would be much for the arena.
+ */
+static bool may_keep_empty(const struct bzd_arena *arena, const struct bzd_region *region, uint32_t others) {
     uint64_t used = atomic_load_explicit(&arena->used_bytes, memory_order_relaxed);
-    return !region->is_huge || used >> BZD_IDLE_SHIFT >= BZD_REGION_SIZE;
+    return arena->idle_bytes < bzd_arena_reusable_bytes(arena) ||
+           (others == 0 && (!region->is_huge || used >> BZD_IDLE_SHIFT >= BZD_REGION_SIZE));
 }
 
-void bzd_region_review_empty(struct bzd_arena *arena) {
+bool bzd_region_review_empty(struct bzd_arena *arena) {
     struct bzd_region *region = find_empty(arena);
-    if (region == NULL || may_keep_empty(arena, region))
-        return;
+    if (region == NULL || may_keep_empty(arena, region, arena->empty_region_count - 1))
+        return false;
     bzd_region_unlink(arena, region);
     destroy_empty(arena, region);
     arena->empty_region_count--;
+    return true;
 }
 
-/** A region has lost its last block: one like that is kept, so that it need not be mapped again. */
+/** Keeps or destroys a region that has lost its last block. */
 static void settle_empty(struct bzd_arena *arena, struct bzd_region *region) {
     bzd_region_unlink(arena, region);
-    bzd_region_review_empty(arena);
-    if (arena->empty_region_count > 0 || region->is_drained || !may_keep_empty(arena, region)) {
+    (void)bzd_region_review_empty(arena);
+    if (region->is_drained || !may_keep_empty(arena, region, arena->empty_region_count)) {
         destroy_empty(arena, region);
         if (arena->drained_regions == 0)
             bzd_drain_end(arena);

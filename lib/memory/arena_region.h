@@ -172,7 +172,13 @@ void bzd_drain_end(struct bzd_arena *arena);
 void bzd_evacuation_cancel(struct bzd_arena *arena);
 
 /** Unmaps the region without a block that is kept, if too little is in use for that. */
-void bzd_region_review_empty(struct bzd_arena *arena);
+bool bzd_region_review_empty(struct bzd_arena *arena);
+/** Returns how many idle bytes the arena keeps because it will probably reuse them; see ::bzd_arena_reuse. */
+uint64_t bzd_arena_reusable_bytes(const struct bzd_arena *arena);
+/** Counts a run of `bytes` that was allocated. `touched_bytes` of it were idle, and the rest is fresh. */
+void bzd_arena_count_taken(struct bzd_arena *arena, size_t bytes, size_t touched_bytes);
+/** Counts idle bytes that were returned to the system. */
+void bzd_arena_count_returned(struct bzd_arena *arena, size_t bytes);
 
 /** Finds the next stretch of free spans from `*begin` on. Returns its end, or `*begin` if there is none. */
 unsigned bzd_region_next_stretch(const struct bzd_region *region, unsigned *begin);

@@ -215,6 +215,8 @@ void bzd_flush_detach(struct bzd_store *store, unsigned keyspace) {
     for (uint32_t i = 0; is_all && i < store->shard_count; i++)
         atomic_store_explicit(&store->shards[i].has_deadlines, false, memory_order_relaxed);
     bzd_heap_free_spares(&store->heap, false);
+    for (unsigned i = 0; i < BZD_ARENAS; i++) /* A flush is meant to give memory back. */
+        bzd_arena_forget_reuse(&store->arenas[i]);
 }
 
 /* -- Freeing ----------------------------------------------------------------------------------------- */

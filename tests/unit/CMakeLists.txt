@@ -45,6 +45,7 @@ blitzdb_add_unit_test(lib/memory/arena_cache -Wl,--wrap=bzd_processor_index,--wr
 blitzdb_add_unit_test(lib/memory/arena_drain)
 blitzdb_add_unit_test(lib/memory/arena_batch)
 blitzdb_add_unit_test(lib/memory/arena_ready)
+blitzdb_add_unit_test(lib/memory/arena_reuse)
 blitzdb_add_unit_test(lib/memory/arena_system)
 blitzdb_add_unit_test(lib/memory/pages)
 if(TARGET test_pages)
