@@ -148,6 +148,8 @@ def hashes() -> Iterator[Workload]:
     yield row("hexpire", lambda s: f"HEXPIRE hash 900 FIELDS 1 field:{s.any}")
     yield Workload("hash", "grow", lambda s: [*(f"HSET hash field:{n} {URL}{n}" for n in range(s.size)), "DEL hash"],
                    100, "fields", **HEAVY)
+    yield Workload("hash", "rebuild", lambda s: [*(("HSET", "hash", str(n), noise(s.size + n)) for n in range(300)), "DEL hash"],
+                   2000, "bytes", pipeline=1, clients=1)
 
 
 def sets() -> Iterator[Workload]:
