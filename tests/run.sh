@@ -134,10 +134,10 @@ note() {
 }
 
 # configure PRESET: if the compiler of a folder changes, CMake succeeds but drops all other variables, such as the flags
-# of a sanitizer. A second run sets them.
+# of a sanitizer. A second run sets them. The processors are busy anyway, so more threads only slow the linker down.
 configure() {
     for _ in first second; do
-        cmake --preset "$1" -DBLITZDB_REQUIRE_FEATURES=ON -DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld || return 1
+        cmake --preset "$1" -DBLITZDB_REQUIRE_FEATURES=ON "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld -Wl,--threads=1" || return 1
         ! grep -q '^BLITZDB_REQUIRE_FEATURES:[A-Z]*=ON$' "build/$1/CMakeCache.txt" || return 0
     done
     return 1
@@ -173,9 +173,8 @@ test_commands() {
     find "build/$1" -name CTestTestfile.cmake -exec sed -n "s|/build/$1\b||g; s|^add_test(||p" {} + | sort
 }
 
-# These tests check more without a sanitizer: LuaJIT's own allocator, small stacks, and the memory of a process. The
-# unit tests are repeated too, because dev is compiled by GCC and the sanitizer presets by clang.
-needs_plain_build='/(script|interpreter|function|embedding|end_to_end|bad_files)|^unit/'
+# These tests check more without a sanitizer: LuaJIT's own allocator, small stacks, and the memory of a process.
+needs_plain_build='/(script|interpreter|function|embedding|end_to_end|bad_files)'
 
 # Prints a pattern of the tests that dev need not repeat. Preset asan has the same assertions and invariants as dev.
 covered_by_asan() {

@@ -40,7 +40,9 @@ target_link_libraries(blitzdb_test_support PUBLIC blitzdb_static PRIVATE blitzdb
 # functions of the C library. The same goes for forced_compression.c, which wraps functions of BlitzDB.
 
 if(with_criterion)
-    add_library(blitzdb_assert_values STATIC assert_values.c)
+    add_library(blitzdb_assert_values STATIC assert_values.c no_certificates.c)
+    target_link_options(blitzdb_assert_values INTERFACE
+                        LINKER:--undefined=mbedtls_x509_crt_parse_file,--export-dynamic-symbol=mbedtls_x509_crt_parse_file)
     target_compile_options(
         blitzdb_assert_values INTERFACE -include ${CMAKE_CURRENT_SOURCE_DIR}/assert_values.h)
     target_link_libraries(

@@ -19,9 +19,6 @@ function(blitzdb_add_unit_test source)
     # What is found behind the end of a test, Criterion prints and forgets: what an assertion of the clean-up says,
     # and a leak, which shows when the forked process ends.
     set_tests_properties(unit/${module} PROPERTIES FAIL_REGULAR_EXPRESSION "LeakSanitizer: detected;Assertion Failed")
-    # Criterion comes with libgit2, which goes through the certificates of the system at every start with strstr().
-    # AddressSanitizer measures the rest of the text each time, and that would be half of what these tests take.
-    set_tests_properties(unit/${module} PROPERTIES ENVIRONMENT ASAN_OPTIONS=intercept_strstr=0)
 endfunction()
 
 blitzdb_add_unit_test(lib/base/status)
