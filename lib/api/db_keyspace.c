@@ -119,7 +119,7 @@ blitzdb_status blitzdb_flush(blitzdb *db, uint32_t flags) {
     else if (db->section != NULL)
         db->section->leaves_flushed = true;
     else if ((flags & BLITZDB_FLUSH_ASYNC) == 0)
-        bzd_flush_free_all(&core->store);
+        bzd_flush_finish(&core->store);
     else if (core->has_thread)
         bzd_core_free_detached(core);
     return status;

@@ -435,7 +435,7 @@ blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) 
     if (ended->parts.number != 0 || section->adopted.data != NULL)
         end_parts(ended, position != 0);
     if (section->frees_flushed)
-        bzd_flush_free_all(&core->store);
+        bzd_flush_finish(&core->store);
     if (section->kind != BLITZDB_SECTION_READS) {
         if (core->has_thread || !section->leaves_flushed)
             bzd_core_free_detached(core);

@@ -70,13 +70,12 @@ enum bzd_scarcity {
  * Some workloads free many megabytes and soon allocate them again, for example when they rebuild a collection
  * in a loop. Faulting the pages in each time would double their cost. So an arena that has had to fault
  * returned pages in again keeps as many idle pages from then on, until the current period of a second ends.
- * It keeps none under a memory limit, or if no maintenance has run that would return them.
  */
 struct bzd_arena_reuse {
     uint64_t returned_bytes;  /**< returned to the system in this period, and not yet needed again */
     uint64_t refaulted_bytes; /**< returned to the system in this period, and then needed again */
     uint64_t peak_bytes;      /**< the most `used_bytes` in this period */
-    uint64_t period_end_ns;   /**< 0 until bzd_arena_trim() begins a period */
+    uint64_t period_end_ns;   /**< 0 unless bzd_arena_allow_reuse() has allowed the reuse */
 };
 
 struct bzd_arena {
@@ -273,13 +272,16 @@ bool bzd_arena_release_spare_runs(struct bzd_arena *arena);
 void bzd_arena_begin_sweep(struct bzd_arena *arena);
 void bzd_arena_end_sweep(struct bzd_arena *arena);
 /**
- * Gives some idle pages back if there are too many, and returns whether it did. It also gives back a ready
- * region if no run has been taken for a second.
+ * Gives some idle pages and one empty region back if there are too many, and returns whether it did. It also
+ * gives back a ready region if no run has been taken for a second.
  */
 bool bzd_arena_trim(struct bzd_arena *arena);
 
-/** Stops keeping idle pages for reuse (::bzd_arena_reuse), until the arena has learned to keep them again. */
-void bzd_arena_forget_reuse(struct bzd_arena *arena);
+/**
+ * Allows or forbids keeping idle pages for reuse (::bzd_arena_reuse). Allowing it also begins a new period if
+ * the current one is over, so maintenance must repeat that call. This function returns no pages itself.
+ */
+void bzd_arena_allow_reuse(struct bzd_arena *arena, bool is_allowed);
 
 /** The number of the drain that goes on, 0: none. No lock. */
 static inline __attribute__((always_inline)) uint32_t bzd_arena_drain(const struct bzd_arena *arena) {

@@ -28,7 +28,7 @@ uint64_t bzd_arena_reusable_bytes(const struct bzd_arena *arena) {
     const uint64_t used = atomic_load_explicit(&arena->used_bytes, memory_order_relaxed);
     /* Runs touch more pages than their blocks fill, so the arena may hold somewhat more than its peak. */
     const uint64_t most = reuse->peak_bytes + reuse->peak_bytes / 8;
-    if (reuse->period_end_ns == 0 || arena->scarcity != BZD_UNLIMITED || most < used)
+    if (reuse->period_end_ns == 0 || most < used)
         return 0;
     return smaller_of(smaller_of(reuse->refaulted_bytes, most - used), REUSE_BYTES_MAX);
 }
@@ -132,9 +132,11 @@ void bzd_arena_set_scarcity(struct bzd_arena *arena, enum bzd_scarcity scarcity)
     bzd_arena_cache_stop(arena);
 }
 
-void bzd_arena_forget_reuse(struct bzd_arena *arena) {
+void bzd_arena_allow_reuse(struct bzd_arena *arena, bool is_allowed) {
+    const uint64_t now_ns = is_allowed ? arena->env->monotonic_ns(arena->env->user) : 0;
     bzd_arena_lock(arena);
-    arena->reuse.period_end_ns = 0;
+    if (!is_allowed || now_ns >= arena->reuse.period_end_ns)
+        arena->reuse = (struct bzd_arena_reuse){.period_end_ns = is_allowed ? now_ns + REUSE_PERIOD_NS : 0};
     bzd_arena_unlock(arena);
 }
 
@@ -150,7 +152,8 @@ void bzd_arena_end_sweep(struct bzd_arena *arena) {
 /**
  * Unmaps the ready regions, which were faulted in ahead of time, if no run has been allocated for ::READY_NS.
  */
-static void drop_ready_if_unused(struct bzd_arena *arena, uint64_t now_ns) {
+static void drop_ready_if_unused(struct bzd_arena *arena) {
+    const uint64_t now_ns = arena->env->monotonic_ns(arena->env->user);
     if (arena->ready_until_ns == 0)
         arena->ready_until_ns = now_ns + READY_NS;
     if (now_ns < arena->ready_until_ns)
@@ -160,11 +163,8 @@ static void drop_ready_if_unused(struct bzd_arena *arena, uint64_t now_ns) {
 }
 
 bool bzd_arena_trim(struct bzd_arena *arena) {
-    const uint64_t now_ns = arena->env->monotonic_ns(arena->env->user);
     bzd_arena_lock(arena);
     uint64_t before = arena->idle_bytes;
-    if (now_ns >= arena->reuse.period_end_ns)
-        arena->reuse = (struct bzd_arena_reuse){.period_end_ns = now_ns + REUSE_PERIOD_NS};
     const bool has_unmapped = arena->empty_region_count > 0 && bzd_region_review_empty(arena);
     for (unsigned i = 0; i < SWEEP_REGIONS && has_too_much_idle(arena, BZD_IDLE_SHIFT); i++) {
         if (before - arena->idle_bytes >= SWEEP_BYTES)
@@ -172,7 +172,7 @@ bool bzd_arena_trim(struct bzd_arena *arena) {
         trim_next(arena);
     }
     if (arena->ready_count > 0)
-        drop_ready_if_unused(arena, now_ns);
+        drop_ready_if_unused(arena);
     bool trimmed = has_unmapped || arena->idle_bytes < before;
     bzd_arena_unlock(arena);
     return trimmed;

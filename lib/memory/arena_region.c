@@ -405,7 +405,7 @@ static void update_room(struct bzd_arena *arena, struct bzd_region *region) {
     bzd_region_link(arena, region);
 }
 
-/** The region without a block that is kept, whatever it was used for; NULL: there is none. */
+/** Returns an empty region, whatever it was used for, or NULL if there is none. */
 static struct bzd_region *find_empty(struct bzd_arena *arena) {
     for (unsigned use = 0; use < BZD_REGION_USES; use++)
         if (arena->regions_by_room[use][BZD_REGION_SPANS] != 0)

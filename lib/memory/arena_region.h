@@ -171,7 +171,7 @@ void bzd_drain_end(struct bzd_arena *arena);
 /** Ends an evacuation at once. */
 void bzd_evacuation_cancel(struct bzd_arena *arena);
 
-/** Unmaps the region without a block that is kept, if too little is in use for that. */
+/** Unmaps one empty region if the arena keeps more than it should, and returns whether it did. */
 bool bzd_region_review_empty(struct bzd_arena *arena);
 /** Returns how many idle bytes the arena keeps because it will probably reuse them; see ::bzd_arena_reuse. */
 uint64_t bzd_arena_reusable_bytes(const struct bzd_arena *arena);

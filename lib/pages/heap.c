@@ -258,6 +258,7 @@ static uint64_t share_of(uint64_t memory_limit, unsigned divisor) {
 }
 
 void bzd_heap_limit_spares(struct bzd_heap *heap, uint64_t memory_limit, bool reclaimed) {
+    heap->has_memory_limit = memory_limit != 0;
     heap->spare_bytes_max = share_of(memory_limit, reclaimed ? 4 : 64);
     heap->buffer_bytes_max = share_of(memory_limit, 64) / 2;
 }
@@ -297,7 +298,7 @@ static bool find(struct bzd_heap *heap, size_t size, size_t most, struct bzd_spa
 
 bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block, size_t useful_size) {
     const size_t most = bzd_heap_fitting_size_max(block->size);
-    const bool takes_more = useful_size > most && heap->arenas->scarcity == BZD_UNLIMITED;
+    const bool takes_more = useful_size > most && !heap->has_memory_limit;
     return find(heap, block->size, takes_more ? useful_size : most, block);
 }
 

@@ -52,6 +52,7 @@ struct bzd_heap {
     _Atomic uint64_t spare_bytes_max, buffer_bytes_max;
     /* These fields are atomic and need no lock. */
     _Atomic unsigned spare_round;
+    _Atomic bool has_memory_limit;
     struct bzd_compact_limit hash_limit, set_limit;
 };
 

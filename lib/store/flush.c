@@ -215,8 +215,7 @@ void bzd_flush_detach(struct bzd_store *store, unsigned keyspace) {
     for (uint32_t i = 0; is_all && i < store->shard_count; i++)
         atomic_store_explicit(&store->shards[i].has_deadlines, false, memory_order_relaxed);
     bzd_heap_free_spares(&store->heap, false);
-    for (unsigned i = 0; i < BZD_ARENAS; i++) /* A flush is meant to give memory back. */
-        bzd_arena_forget_reuse(&store->arenas[i]);
+    bzd_store_allow_reuse(store, false); /* A flush is meant to give memory back. */
 }
 
 /* -- Freeing ----------------------------------------------------------------------------------------- */
@@ -315,4 +314,9 @@ void bzd_flush_free_all(struct bzd_store *store) {
         while (!bzd_arena_release_spare_runs(&store->arenas[i]) || bzd_arena_trim(&store->arenas[i]))
             continue;
     }
+}
+
+void bzd_flush_finish(struct bzd_store *store) {
+    bzd_flush_free_all(store);
+    bzd_store_return_kept_pages(store);
 }

@@ -57,5 +57,7 @@ uint64_t bzd_flush_free_step(struct bzd_store *store);
 uint64_t bzd_flush_await_step(struct bzd_store *store);
 /** Frees detached tables until none is left, and waits for those that other threads are freeing. */
 void bzd_flush_free_all(struct bzd_store *store);
+/** Ends a synchronous flush: calls bzd_flush_free_all(), and returns the pages that were kept for reuse. */
+void bzd_flush_finish(struct bzd_store *store);
 
 #endif

@@ -99,6 +99,17 @@ __attribute__((cold)) void bzd_store_limit_idle_pages(struct bzd_store *store, u
         store->arenas[i].kept_idle_bytes = i < BZD_ENTRY_ARENAS ? bytes : 2 * bytes;
 }
 
+void bzd_store_allow_reuse(struct bzd_store *store, bool is_allowed) {
+    for (unsigned i = 0; i < BZD_ARENAS; i++)
+        bzd_arena_allow_reuse(&store->arenas[i], is_allowed);
+}
+
+void bzd_store_return_kept_pages(struct bzd_store *store) {
+    for (struct bzd_arena *arena = store->arenas; arena < store->arenas + BZD_ARENAS; arena++)
+        while (arena->idle_bytes > arena->kept_idle_bytes && bzd_arena_trim(arena))
+            continue;
+}
+
 void bzd_store_prepare_regions(struct bzd_store *store) {
     if (store->wants_regions) /* A needless store would take the cache line from all readers. */
         store->wants_regions = false;

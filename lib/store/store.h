@@ -78,6 +78,10 @@ void bzd_store_deinit(struct bzd_store *store);
 
 /** Sets `kept_idle_bytes` in all arenas. `memory_limit` is 0 if memory is not limited. */
 void bzd_store_limit_idle_pages(struct bzd_store *store, uint64_t memory_limit);
+/** Calls bzd_arena_allow_reuse() for all arenas. */
+void bzd_store_allow_reuse(struct bzd_store *store, bool is_allowed);
+/** Returns the pages to the system that the arenas were keeping for reuse, but may not keep any more. */
+void bzd_store_return_kept_pages(struct bzd_store *store);
 /** Calls bzd_arena_prepare() for all arenas. The caller holds no lock. */
 void bzd_store_prepare_regions(struct bzd_store *store);
 

@@ -54,7 +54,7 @@ enum { BZD_LARGE_PIECE = 8 * 1024 };
  * a heap without a memory limit.
  */
 static inline bool bzd_string_blob_grows_fast(const struct bzd_heap *heap, struct bzd_patch patch) {
-    return patch.bytes.size >= BZD_LARGE_PIECE && heap->arenas->scarcity == BZD_UNLIMITED;
+    return patch.bytes.size >= BZD_LARGE_PIECE && !heap->has_memory_limit;
 }
 
 /** Makes a blob with one owner that holds a copy of `value`. Returns NULL if there is no memory. */

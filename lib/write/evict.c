@@ -444,6 +444,8 @@ void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t e
     atomic_store(&core->tracks_use, limit_bytes > 0 && bzd_eviction_tracks_use(eviction));
     if (atomic_exchange(&core->memory_limit, limit_bytes) != limit_bytes) {
         bzd_heap_free_spares(&core->store.heap, false);
+        bzd_store_allow_reuse(&core->store, false);
+        bzd_store_return_kept_pages(&core->store);
         bzd_reclaim_reset(&core->reclaim);
     }
     for (unsigned i = 0; i < BZD_FAST_PATHS; i++) {

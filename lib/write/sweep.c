@@ -294,6 +294,7 @@ bool bzd_sweep_round(struct bzd_core *core) {
     struct bzd_store *store = &core->store;
     uint32_t cost = 0;
     bool trimmed = false;
+    bzd_store_allow_reuse(store, core->memory_limit == 0);
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         bzd_arena_begin_sweep(&store->arenas[i]);
     bool is_expiring = bzd_expire_round(core);

@@ -7,7 +7,9 @@ enum { MIB = 1024 * 1024, SIZE = 64 * 1024, BLOCKS_PER_MIB = MIB / SIZE, PERIOD_
 
 static bzd_ref refs[64 * BLOCKS_PER_MIB];
 
-static void trim_all(void) {
+/** Does what a round of maintenance does. */
+static void maintain(void) {
+    bzd_arena_allow_reuse(&arena, true);
     while (bzd_arena_trim(&arena))
         continue;
     cr_assert(bzd_arena_is_valid(&arena));
@@ -15,7 +17,7 @@ static void trim_all(void) {
 
 static void open_with_maintenance(void) {
     open_arena();
-    trim_all();
+    maintain();
 }
 
 TestSuite(arena_reuse, .init = open_with_maintenance, .fini = close_arena);
@@ -40,7 +42,7 @@ Test(arena_reuse, repeated_churn_needs_no_new_regions) {
     (void)churn(10);
     const uint64_t mappings = bzd_arena_mappings(&arena);
 
-    trim_all();
+    maintain();
     cr_assert_geq(churn(8), 8);
 
     cr_assert_eq(bzd_arena_mappings(&arena), mappings);
@@ -51,7 +53,7 @@ Test(arena_reuse, maintenance_returns_the_pages_when_the_period_ends) {
     (void)churn(10);
 
     mem_env_advance_ms(env, PERIOD_MS);
-    trim_all();
+    maintain();
 
     cr_assert_lt(arena.held_bytes, MIB);
     cr_assert_leq(arena.region_count, 1);
@@ -74,7 +76,7 @@ Test(arena_reuse, keeps_little_more_than_its_peak) {
     for (unsigned i = 0; i < BLOCKS; i++)
         cr_assert_eq(bzd_arena_alloc(&arena, SIZE, &refs[i]), BLITZDB_OK);
     mem_env_advance_ms(env, PERIOD_MS);
-    trim_all();
+    maintain();
     for (unsigned i = 0; i < BLOCKS; i++)
         bzd_arena_free(&arena, refs[i], SIZE);
     (void)bzd_arena_discard_idle(&arena, UINT64_MAX);
@@ -88,24 +90,9 @@ Test(arena_reuse, keeps_little_more_than_its_peak) {
     cr_assert_lt(bzd_arena_reusable_bytes(&arena), SIZE);
 }
 
-Test(arena_reuse, keeps_nothing_under_a_memory_limit) {
-    bzd_arena_set_scarcity(&arena, BZD_LIMITED);
-    (void)churn(10);
-    cr_assert_eq(churn(10), 0);
-}
-
-Test(arena_reuse, keeps_nothing_without_maintenance) {
+Test(arena_reuse, keeps_nothing_unless_that_is_allowed) {
     renew_arena();
+    (void)bzd_arena_trim(&arena);
     (void)churn(10);
     cr_assert_eq(churn(10), 0);
-}
-
-Test(arena_reuse, can_be_told_to_return_the_pages_early) {
-    (void)churn(10);
-    (void)churn(10);
-
-    bzd_arena_forget_reuse(&arena);
-    trim_all();
-
-    cr_assert_lt(arena.held_bytes, MIB);
 }

@@ -44,24 +44,6 @@ Test(flush, without_async_the_memory_is_free_when_it_returns) {
     cr_assert_eq(read_stats().keys, 0);
 }
 
-Test(flush, returns_the_pages_that_were_kept_for_reuse) {
-    enum { COUNT = 4000, MIB = 1024 * 1024 };
-    static const char value[4000];
-    pump_all(db);
-    for (int round = 0; round < 3; round++) {
-        for (int i = 0; i < COUNT; i++)
-            OK(blitzdb_set(db, &i, sizeof i, value, sizeof value));
-        for (int i = 1; i < COUNT; i++)
-            OK(blitzdb_del(db, &i, sizeof i));
-    }
-    cr_assert_gt(read_stats().arena_bytes, 12 * (uint64_t)MIB);
-
-    OK(blitzdb_flush_all(db));
-    pump_all(db); /* No time passes, so the period of the reuse has not ended. */
-
-    cr_assert_lt(read_stats().arena_bytes, MIB);
-}
-
 Test(flush, keys_that_are_written_meanwhile_stay) {
     fill_keys(db, KEYS, 1000);
     OK(blitzdb_flush(db, BLITZDB_FLUSH_ASYNC));

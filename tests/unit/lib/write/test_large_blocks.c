@@ -128,8 +128,11 @@ Test(large_blocks, a_short_string_gets_little_room_from_a_large_piece) {
 }
 
 Test(large_blocks, a_string_of_large_pieces_gets_little_room_under_a_memory_limit) {
-    OK(blitzdb_set_memory_limit(db, 100 * (uint64_t)MIB, BLITZDB_EVICTION_NONE));
-    (void)count_copies(20 * (size_t)KIB, MIB, 50);
+    for (uint64_t limit = 4 * (uint64_t)MIB; limit < 200 * (uint64_t)MIB; limit *= 25) {
+        OK(blitzdb_set_memory_limit(db, limit, BLITZDB_EVICTION_NONE));
+        (void)count_copies(20 * (size_t)KIB, MIB, 50);
+        OK(del_text(db, "k"));
+    }
 }
 
 Test(large_blocks, a_short_write_after_a_gap_gets_little_room) {
