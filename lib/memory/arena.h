@@ -152,6 +152,9 @@ struct bzd_arena {
     _Atomic uint64_t gone_bytes; /**< blocks freed while they were pinned, a part of `held_bytes` */
     /** The next unused region in a batch of regions that were mapped together, or NULL. */
     uint8_t *_Atomic mapped_ahead;
+    /** Keeps the counters above out of the cache line of the next arena's `bases`, which every lookup reads.
+     */
+    uint8_t padding[64];
 };
 
 blitzdb_status bzd_arena_init(struct bzd_arena *arena, const blitzdb_env *env);
