@@ -9,20 +9,34 @@
 
 #include "base/decimal.h"
 
+/** Returns the double that is nearest to a quotient. The dividend must be above 2^53. */
+static double divide(uint64_t dividend, uint64_t divisor) {
+    __extension__ typedef unsigned __int128 wide;
+    /* The shift gives the quotient 62 or 63 bits. */
+    const int shift = 62 + __builtin_clzll(dividend) - __builtin_clzll(divisor);
+    const wide scaled = (wide)dividend << shift;
+    const uint64_t quotient = (uint64_t)(scaled / divisor);
+    const uint64_t scale_bits = (uint64_t)(1023 - shift) << 52;
+    double scale = 0;
+    memcpy(&scale, &scale_bits, sizeof(scale));
+    /* A remainder sets the lowest bit, so that an inexact quotient is not rounded as a tie. */
+    return (double)(int64_t)(quotient | ((wide)quotient * divisor != scaled)) * scale;
+}
+
 /**
- * Parses a decimal number of up to 18 characters, such as a timestamp in microseconds. The result is correct
- * because it is rounded only once. An integer is rounded by its conversion to a double. A number with a
- * fraction is rounded by the division, and is accepted only if its digits are exact as a double.
+ * Parses a decimal number of up to 19 digits without an exponent, which is how clients write timestamps,
+ * coordinates and most other doubles. The result is correct because it is rounded only once.
  */
 static bool parse_short(struct bzs_slice text, double *number_out) {
+    enum { DIGITS_MAX = 19 };
     size_t first = text.size > 0 && text.data[0] == '-' ? 1 : 0;
-    if (text.size == first || text.size - first > 18)
+    if (text.size == first || text.size - first > DIGITS_MAX + 1)
         return false;
-    int64_t digits = 0;
-    int64_t divisor = 0;
+    uint64_t digits = 0;
+    uint64_t divisor = 0;
     for (size_t i = first; i < text.size; i++) {
         if (text.data[i] >= '0' && text.data[i] <= '9') {
-            digits = digits * 10 + (text.data[i] - '0');
+            digits = digits * 10 + (uint64_t)(text.data[i] - '0');
             divisor *= 10;
         } else if (text.data[i] == '.' && divisor == 0 && i > first) {
             divisor = 1;
@@ -30,9 +44,11 @@ static bool parse_short(struct bzs_slice text, double *number_out) {
             return false;
         }
     }
-    if (divisor > 1 && digits > INT64_C(1) << 53)
+    if (divisor == 0 && text.size - first > DIGITS_MAX)
         return false;
-    double magnitude = divisor > 1 ? (double)digits / (double)divisor : (double)digits;
+    double magnitude = (double)digits;
+    if (divisor > 1)
+        magnitude = digits > UINT64_C(1) << 53 ? divide(digits, divisor) : magnitude / (double)divisor;
     *number_out = first > 0 ? -magnitude : magnitude;
     return true;
 }

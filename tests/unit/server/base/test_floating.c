@@ -71,12 +71,12 @@ Test(floating, round_trip) {
     }
 }
 
-/* Decimals of 15 to 20 characters, with a point at any place or without one, parse as in strtod(). */
+/* Decimals of 15 to 22 characters, with a point at any place or without one, parse as in strtod(). */
 Test(floating, long_decimals_are_rounded_once) {
     uint64_t random = 1;
     for (size_t round = 0; round < 20000; round++) {
-        char text[21] = {0};
-        const size_t size = 15 + round % 6, point = 1 + round / 6 % size;
+        char text[23] = {0};
+        const size_t size = 15 + round % 8, point = 1 + round / 8 % size;
         double number = 0;
         for (size_t i = 0; i < size; i++) {
             random = random * 6364136223846793005 + 1;
@@ -84,6 +84,19 @@ Test(floating, long_decimals_are_rounded_once) {
         }
         if (!bzs_parse_double(slice_of(text), &number) || number != strtod(text, NULL))
             cr_assert_fail("%s", text);
+    }
+}
+
+/* Most of these decimals are halfway between two doubles, or nearly so. Two are at the limit of 19 digits. */
+Test(floating, ties_are_rounded_to_even) {
+    static const char *const texts[] = {
+        "4503599627370496.5",   "4503599627370497.5",   "4503599627370496.501", "4503599627370497.499",
+        "9007199254740993.0",   "9007199254740995.0",   "9999999999999999999",  "18446744073709551616",
+        "8.094248053053054727", "5.390405781471884429", "6.872689979077014844"};
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+        double number = 0;
+        cr_assert(bzs_parse_double(slice_of(texts[i]), &number) && number == strtod(texts[i], NULL), "%s",
+                  texts[i]);
     }
 }
 
