@@ -4,8 +4,11 @@
 
 #include "catalog/key_search.h"
 
-/* The numbers of bytes that cost about as much as one element: in arguments, and in a stored string. */
-enum { ARGUMENT_BYTES = 16, STRING_BYTES = 64 };
+/*
+ * The numbers of bytes that cost about as much as one element: in arguments that are parsed, in a stored
+ * string, and in the names of members, which are only hashed, compared and copied.
+ */
+enum { ARGUMENT_BYTES = 16, STRING_BYTES = 64, NAME_BYTES = 256 };
 
 static int64_t length_of(const struct bzs_call *call, struct bzs_slice key) {
     uint64_t length = 0;
@@ -106,11 +109,19 @@ bool bzs_long_count(const struct bzs_call *call) {
            (count < 0 || bzs_long_keys(call));
 }
 
-bool bzs_long_arguments(const struct bzs_call *call) {
+static bool has_long_arguments(const struct bzs_call *call, size_t bytes_per_element) {
     if (call->argc >= BZS_LONG_ELEMENTS)
         return true;
     size_t size = 0;
     for (size_t i = 1; i < call->argc; i++)
         size += call->argv[i].size;
-    return size / ARGUMENT_BYTES >= BZS_LONG_ELEMENTS;
+    return size >= bytes_per_element * BZS_LONG_ELEMENTS;
+}
+
+bool bzs_long_arguments(const struct bzs_call *call) {
+    return has_long_arguments(call, ARGUMENT_BYTES);
+}
+
+bool bzs_long_names(const struct bzs_call *call) {
+    return has_long_arguments(call, NAME_BYTES);
 }

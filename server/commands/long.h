@@ -80,6 +80,9 @@ bool bzs_long_count(const struct bzs_call *call);
  */
 bool bzs_long_arguments(const struct bzs_call *call);
 
+/** Works like bzs_long_arguments() for arguments that name members. It lets them take up to 1 MiB. */
+bool bzs_long_names(const struct bzs_call *call);
+
 /**
  * The `is_long` of a command that is always offloaded, except while the server loads its data. The server
  * then uses a placeholder database, which could be closed while a pool thread is using it.

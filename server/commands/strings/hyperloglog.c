@@ -194,7 +194,7 @@ static void run_pfselftest(struct bzs_call *call) {
 const struct bzs_command bzs_commands_hyperloglog[] = {
     {.name = "pfadd",
      .handler = run_pfadd,
-     .is_long = bzs_long_arguments,
+     .is_long = bzs_long_names,
      .arity = -2,
      .flags = BZS_WRITE | BZS_DENYOOM | BZS_FAST,
      .keys = {{BZS_RW | BZS_INSERT, .first = 1}},

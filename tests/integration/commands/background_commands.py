@@ -428,6 +428,18 @@ def little_work_on_large_keys(stage):
     same([client.read() for client in waiting], [len(LONG), len(LONG) - 1])
 
 
+def members_with_long_names(stage):
+    """A command that names a few members needs a pool thread only if the names take a mebibyte in total."""
+    name, huge = b"n" * 200000, b"h" * (1 << 20)
+    with stage.pool_held():
+        waiting = stage.client()
+        waiting.connection.sendall(encode("ZADD", "huge", 1, huge))
+        for words in ("ZADD", "z", 1, name), ("GEOADD", "places", 1, 2, name), ("PFADD", "count", name), ("ZREM", "z", name):
+            same(stage.own.ask(*words), 1)
+        expect(is_silent(waiting), "a huge name waits for the pool")
+    same(waiting.read(), 1)
+
+
 def dumps_of_few_large_elements(stage):
     """DUMP of a large value needs a pool thread, even if it has only one element. A list of short elements does not."""
     stage.run("HSET small field value")
@@ -620,6 +632,7 @@ IN_ONE_THREAD = [
     dumps_of_few_large_elements,
     few_large_elements,
     restarted_reads,
+    members_with_long_names,
     small_limits_on_large_keys,
     polls_of_a_long_stream,
     near_list_matches, many_elements_in_a_small_list, many_elements_in_other_small_keys,
