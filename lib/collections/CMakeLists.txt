@@ -6,6 +6,7 @@ target_sources(
             combination.c
             put_in_place.c
             remove_in_place.c
+            rebuild.c
             rank_range.c
             delta.c
             editing.c

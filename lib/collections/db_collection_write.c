@@ -3,14 +3,9 @@
 
 #include <math.h>
 
+#include "collections/rebuild.h"
 #include "collections/remove_in_place.h"
-
-bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score) {
-    if (old == NULL)
-        return (flags & BLITZDB_ONLY_EXISTING) == 0;
-    return (flags & BLITZDB_ONLY_NEW) == 0 && ((flags & BLITZDB_ONLY_GREATER) == 0 || score > old->score) &&
-           ((flags & BLITZDB_ONLY_LESS) == 0 || score < old->score);
-}
+#include "types/type_sorted_set.h"
 
 blitzdb_status bzd_put_element(struct bzd_editing *editing, const blitzdb_element *element,
                                const blitzdb_element *old, struct bzd_found *found, bool is_last) {
@@ -35,12 +30,18 @@ static blitzdb_status add_one(struct bzd_editing *editing, const struct bzd_requ
     const struct bzd_type *type = editing->value.type;
     blitzdb_element element = bzd_element_with_parts(&request->elements[index], type->parts);
     struct bzd_found found;
-    const blitzdb_element *old =
-        type->find != NULL ? bzd_editing_find(editing, bzd_element_name(&element), &found) : NULL;
+    const struct bzd_slice name = bzd_element_name(&element);
+    const bool is_sorted_set = type == &bzd_type_sorted_set;
+    const blitzdb_element *old = is_sorted_set ? bzd_sorted_set_look_up(editing->value.trees, name, &found)
+                                 : type->find != NULL ? bzd_editing_find(editing, name, &found)
+                                                      : NULL;
     if (old != NULL && (request->flags & BLITZDB_KEEP_EXPIRY) != 0)
         element.expire_at_ms = old->expire_at_ms;
     if (!isnan(element.score) && !bzd_conditions_allow(request->flags, old, element.score))
         return BLITZDB_OK;
+    /* Only a change of the score needs the member's place in the ordered tree. */
+    if (is_sorted_set && old != NULL && old->score != element.score)
+        bzd_sorted_set_complete_find(editing->value.trees, &found);
     return bzd_put_element(editing, &element, old, &found, index + 1 == request->count);
 }
 
@@ -57,6 +58,8 @@ blitzdb_status bzd_run_add(struct bzd_editing *editing, const struct bzd_request
     blitzdb_status status = bzd_put_in_place(editing, request, add_each);
     if (status != BLITZDB_BUSY)
         return status;
+    if (bzd_rebuild_suits(editing, request))
+        return bzd_rebuild_with(editing, request);
     struct bzd_load load = {.elements = request->elements, .count = request->count};
     status = BLITZDB_OK;
     if ((request->flags & BLITZDB_ONLY_EXISTING) == 0)

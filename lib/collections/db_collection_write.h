@@ -9,12 +9,6 @@
 #include "collections/request.h"
 
 /**
- * Returns true if the ::blitzdb_element_flags let an element with this score replace `old`, which may be
- * NULL.
- */
-bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score);
-
-/**
  * Writes an element at the position `found`, and counts it in the outcome. `old` and `found` are the results
  * of bzd_editing_find().
  */

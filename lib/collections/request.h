@@ -81,4 +81,15 @@ static inline size_t bzd_request_bytes(const struct bzd_request *request) {
     return bytes;
 }
 
+/**
+ * Returns true if the ::blitzdb_element_flags let an element with this score replace `old`, which may be
+ * NULL.
+ */
+static inline bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score) {
+    if (old == NULL)
+        return (flags & BLITZDB_ONLY_EXISTING) == 0;
+    return (flags & BLITZDB_ONLY_NEW) == 0 && ((flags & BLITZDB_ONLY_GREATER) == 0 || score > old->score) &&
+           ((flags & BLITZDB_ONLY_LESS) == 0 || score < old->score);
+}
+
 #endif

@@ -194,11 +194,11 @@ static inline unsigned search_children(const struct bzd_heap *heap, const struct
 static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *node,
                             const struct bzd_bound *bound) {
     unsigned low = bzd_node_last_below(node, bound->key);
-    unsigned high = low;
-    /* The key is tested first, because that branch is predictable. Reading one key too many is safe, because
-     * the references follow the keys. */
-    while (node->keys[high + 1] == bound->key && high + 1 < node->head.count)
-        high++;
+    /* Reading one key too many is safe, because the references follow the keys. */
+    if (node->keys[low + 1] != bound->key)
+        return low;
+    const unsigned high =
+        bound->key < UINT64_MAX ? bzd_node_last_below(node, bound->key + 1) : node->head.count - 1u;
     return search_children(heap, node, low, high, bound);
 }
 

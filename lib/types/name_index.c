@@ -148,6 +148,12 @@ bool bzd_name_index_find(const struct bzd_tree *trees, struct bzd_slice name, bo
     return false;
 }
 
+void bzd_name_index_find_place(const struct bzd_tree *trees, struct bzd_found *found) {
+    const struct bzd_slice item = index_item(&found->places[NAME_INDEX]);
+    if (name_kind_of(item) != BZD_NAME_ABSENT) /* Without a name, the lookup has set the place. */
+        (void)leads_to(trees, item, bzd_element_name(&found->it.element), true, &found->places[MEMBERS]);
+}
+
 /** Returns true if prefetching the ordered tree pays. It loads whole pages, so the set must be very large. */
 static bool prefetches_members(const struct bzd_tree *trees) {
     enum { LENGTH_MIN = 256 * 1024 };

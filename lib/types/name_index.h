@@ -3,12 +3,13 @@
  * @brief The name index of a sorted set: a hashed tree that leads from a name to its member in the ordered
  * tree.
  *
- * A sorted set has this index once it has had more than 128 members, or more than 16 long ones. A scan visits
- * the index in the order of the hashes, so each item must identify its member without knowing the name. The
- * score is enough for the first member with that score. The item of every other member also needs the name. A
- * short name is copied. A member with a longer name is put into a blob instead, and the item holds the
- * address of its name. bzd_name_index_choose_kind() has the limits. A member that is already in a page when
- * another member gets the same score stays there, and its name is copied.
+ * A sorted set gets this index when it has more than 128 members, or more than 16 long ones, and keeps it
+ * until the set is built again. A scan visits the index in the order of the hashes, so each item must
+ * identify its member without knowing the name. The score is enough for the first member with that score. The
+ * item of every other member also needs the name. A short name is copied. A member with a longer name is put
+ * into a blob instead, and the item holds the address of its name. bzd_name_index_choose_kind() has the
+ * limits. A member that is already in a page when another member gets the same score stays there, and its
+ * name is copied.
  *
  * Every member in a blob has an item with an address. The ordered tree owns the blob, so a reader of the
  * index must own both trees, and an item must not be decoded after its member has been removed.
@@ -45,6 +46,8 @@ enum bzd_name_kind bzd_name_index_choose_kind(size_t name_size, bool is_tied, bo
  */
 bool bzd_name_index_find(const struct bzd_tree *trees, struct bzd_slice name, bool needs_place,
                          struct bzd_found *out);
+/** Sets the place in the ordered tree for a member that bzd_name_index_find() has found without it. */
+void bzd_name_index_find_place(const struct bzd_tree *trees, struct bzd_found *found);
 /**
  * Finds the index item that leads to a place in the ordered tree. Only a failed load or cut, or a change that
  * has not ended, can leave a member without one.

@@ -25,27 +25,70 @@ static uint64_t hash_of_index_item(const struct bzd_heap *heap, struct bzd_slice
 
 /* -- Searching --------------------------------------------------------------------------------------- */
 
-/** Searches one page for a name. `place` starts at the page's first item, and ends at the member if found. */
-static bool find_in_page(struct bzd_place *place, struct bzd_slice name) {
-    const uint8_t *sizes = bzd_page_sizes(place->page), *body = place->body;
-    const uint8_t last = last_byte_of(name);
-    for (unsigned i = 0, count = place->page->head.count; i < count; body += bzd_body_size(sizes[i++])) {
-        if (sizes[i] != BZD_BLOB_MARK && body[sizes[i] - 1] != last && name.size > 0)
-            continue;
-        place->index = i;
-        place->body = body;
-        if (has_name(place, name))
-            return true;
+/**
+ * Eight bytes of a wanted name. A scan compares them with the bytes at the same distance from the end of each
+ * item, which rejects most members quickly.
+ */
+struct probe {
+    size_t distance; /**< The probe begins this many bytes before the end of the name. */
+    uint64_t word;
+    uint64_t mask; /**< The mask clears the unused bytes if the name is shorter than 8 bytes. */
+};
+
+/** Sets a probe to the last bytes of a name, where most names differ. */
+static void begin_probe(struct probe *probe, struct bzd_slice name) {
+    const uint8_t *bytes = name.data;
+    *probe = (struct probe){.distance = sizeof probe->word};
+    if (name.size >= 8) {
+        probe->word = bzd_load_u64(bytes + name.size - 8);
+        probe->mask = UINT64_MAX;
+        return;
     }
-    return false;
+    for (size_t i = 0; i < name.size; i++) {
+        probe->word = probe->word >> 8 | (uint64_t)bytes[i] << 56;
+        probe->mask = probe->mask >> 8 | UINT64_C(0xFF) << 56;
+    }
 }
 
+/**
+ * After a false match, moves a probe 8 bytes towards the start of the name, and wraps around to the end. The
+ * probe soon reaches bytes in which the names differ, even if they share a suffix, as URLs and JSON often do.
+ */
+static void move_probe(struct probe *probe, struct bzd_slice name) {
+    if (name.size <= 8)
+        return;
+    probe->distance = probe->distance < name.size ? probe->distance + 8 : 8;
+    if (probe->distance > name.size)
+        probe->distance = name.size;
+    probe->word = bzd_load_u64((const uint8_t *)name.data + name.size - probe->distance);
+}
+
+/** Returns true if an item may have the name. A read may begin in the page's header, after its reference
+ * count. */
+static inline bool passes_probe(const struct probe *probe, const uint8_t *body, uint8_t size) {
+    return size == BZD_BLOB_MARK ||
+           (probe->distance < size + sizeof(struct bzd_head) &&
+            ((bzd_load_u64(body + size - probe->distance) ^ probe->word) & probe->mask) == 0);
+}
+
+/** Searches all pages for a name. `place` ends at the member if it is found. */
 static bool find_by_scan(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_place *place) {
+    struct probe probe;
+    begin_probe(&probe, name);
     bzd_place_at_rank(place, &trees[MEMBERS], 0);
-    bool has_page = place->page != NULL;
-    while (has_page && !find_in_page(place, name))
-        has_page = bzd_place_turn_page(place, false);
-    return has_page;
+    for (bool has_page = place->page != NULL; has_page; has_page = bzd_place_turn_page(place, false)) {
+        const uint8_t *sizes = bzd_page_sizes(place->page), *body = place->body;
+        for (unsigned i = 0, count = place->page->head.count; i < count; body += bzd_body_size(sizes[i++])) {
+            if (!passes_probe(&probe, body, sizes[i]))
+                continue;
+            place->index = i;
+            place->body = body;
+            if (has_name(place, name))
+                return true;
+            move_probe(&probe, name);
+        }
+    }
+    return false;
 }
 
 static void find(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_found *out) {
@@ -62,6 +105,13 @@ const blitzdb_element *bzd_sorted_set_look_up(const struct bzd_tree *trees, stru
     else
         find(trees, name, found_out);
     return found_out->is_there ? &found_out->it.element : NULL;
+}
+
+void bzd_sorted_set_complete_find(const struct bzd_tree *trees, struct bzd_found *found) {
+    if (found->is_there && trees[NAME_INDEX].root != 0) {
+        bzd_name_index_find_place(trees, found);
+        decode(bzd_place_item(&found->places[MEMBERS]), &found->it);
+    }
 }
 
 /**
@@ -380,8 +430,8 @@ static void member_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_S
 
 /**
  * Finds the place for the new member at `index`, and returns the length of the run of new members that belong
- * there, or 0 if there is no memory. A run ends before the next existing score, so a new member that ties
- * with an existing neighbour always starts a run.
+ * there, or 0 if there is no memory. The first new member that ties with an existing neighbour always starts
+ * a run, so that the index learns of the tie.
  */
 static size_t seek_run(const void *user, size_t index, struct bzd_place *place_out) {
     const struct bzd_load *load = user;
@@ -396,9 +446,13 @@ static size_t seek_run(const void *user, size_t index, struct bzd_place *place_o
         load->marks[bzd_load_index(load, run[0])] = bzd_name_index_choose_kind(member.name.size, true, true);
     if (is_last)
         return load->taken - index;
-    const double next_score = bzd_double_of_bits(member_of(bzd_place_item(place_out)).bits);
+    struct bzd_decoded end;
+    decode(bzd_place_item(place_out), &end);
+    /* An empty name sorts first, so it ends the run before the first new member with the next score. */
+    if (run[0]->score != end.element.score)
+        end.element.size = 0;
     size_t count = 1;
-    while (count < BZD_PAGE_ITEMS && index + count < load->taken && run[count]->score < next_score)
+    while (count < BZD_PAGE_ITEMS && index + count < load->taken && precedes(run[count], &end.element))
         count++;
     return count;
 }

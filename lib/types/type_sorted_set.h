@@ -14,6 +14,9 @@
 const blitzdb_element *bzd_sorted_set_look_up(const struct bzd_tree *trees, struct bzd_slice name,
                                               struct bzd_found *found_out);
 
+/** Completes the result of bzd_sorted_set_look_up(), so that it equals the result of the type's `find`. */
+void bzd_sorted_set_complete_find(const struct bzd_tree *trees, struct bzd_found *found);
+
 /** A member that is in the ordered tree with both its old and its new score. */
 struct bzd_score_change {
     struct bzd_slice name; /**< If the old item is in a blob, the name points into that blob. */

@@ -2,12 +2,14 @@
 
 #include <math.h>
 
+#include "types/value_lookup.h"
+
 enum { LOAD_COUNT_MAX = INT32_MAX }; /* This keeps the number of elements within what a tree can count. */
 
 static bool has_element(const struct bzd_value *value, const blitzdb_element *element) {
     struct bzd_found found;
     return value->trees->root != 0 && value->type->find != NULL &&
-           bzd_value_find(value, bzd_element_name(element), 0, &found) != NULL;
+           bzd_value_look_up(value, bzd_element_name(element), 0, &found) != NULL;
 }
 
 static bool can_load(const struct bzd_value *value, const struct bzd_load *load) {

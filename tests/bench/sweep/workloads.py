@@ -246,6 +246,9 @@ def batches() -> Iterator[Workload]:
               lambda s: [f"ZADD board {new(s, '{number}.5 {name}')}", f"ZREM board {new(s, '{name}')}"], fill=members)
     yield row("sorted-set", "zadd-100", lambda s: "ZADD board " + " ".join(f"{s.any} player:{s.any}" for _ in range(100)),
               fill=members)
+    yield row("sorted-set", "zadd-all",
+              lambda s: "ZADD board " + " ".join(f"{1.7e9 + s.any / 7} player:{n}" for n in range(s.size)),
+              fill=members, pipeline=1, clients=1)
     yield row("hash", "load", lambda s: ["HSET hash " + " ".join(f"field:{n} {n}" for n in range(s.size)), "DEL hash"],
               pipeline=1, clients=1)
 
