@@ -548,6 +548,8 @@ def expired_keys(server):
     if reader.read() is not None:
         expect(reader.read() == Push((b"invalidate", [b"soon"])), "the cache is told")
     expect(listener.read() == Push((b"message", b"__keyevent@0__:expired", b"soon")), "the event is told")
+    # The key stays locked until its event has reached all patterns, which must not include those of a later case.
+    expect(writer.ask("EXISTS", "soon") == [0], "the key is gone")
     writer.ask("CONFIG", "SET", "notify-keyspace-events", "Eg")
     listener.ask("SUBSCRIBE", "__keyevent@0__:restore", "__keyevent@0__:del")
     writer.ask("SET", "late", "old")
