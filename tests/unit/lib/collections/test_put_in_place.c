@@ -104,14 +104,9 @@ static void run_despite_faults(blitzdb *handle, const struct call *call) {
     const bool refuses_blocks = rng_below(&rng, 2) == 0;
     refuses_later_blocks = true;
     for (unsigned nth = 1;; nth++) {
-        blocks = 0;
-        if (refuses_blocks)
-            refused_block = nth;
-        else
-            mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth});
+        fail_allocation(nth, refuses_blocks);
         const blitzdb_status status = run(handle, "bulk", call);
-        refused_block = 0;
-        mem_env_disarm(disk);
+        allow_allocations();
         if (status == BLITZDB_OK)
             return;
         cr_assert_eq(status, BLITZDB_NO_MEMORY);

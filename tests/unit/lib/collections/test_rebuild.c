@@ -58,15 +58,10 @@ static void compare_with_model(size_t count, unsigned flags) {
 static void add_despite_faults(blitzdb *handle, size_t count, unsigned flags) {
     const bool refuses_blocks = rng_below(&rng, 2) == 0;
     for (unsigned nth = 1;; nth += 1 + nth / 8) {
-        blocks = 0;
-        if (refuses_blocks)
-            refused_block = nth;
-        else
-            mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth});
+        fail_allocation(nth, refuses_blocks);
         const blitzdb_status status =
             blitzdb_collection_add(handle, T("bulk"), SORTED, count, members, flags, &outcome);
-        refused_block = 0;
-        mem_env_disarm(disk);
+        allow_allocations();
         if (status == BLITZDB_OK)
             return;
         cr_assert_eq(status, BLITZDB_NO_MEMORY);

@@ -25,6 +25,20 @@ blitzdb_status counted_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_
     return is_refused ? BLITZDB_NO_MEMORY : real_alloc(arena, size, ref_out);
 }
 
+/** Makes the nth allocation from now on fail. It counts either the blocks or the other allocations. */
+static inline void fail_allocation(unsigned nth, bool counts_blocks) {
+    blocks = 0;
+    if (counts_blocks)
+        refused_block = nth;
+    else
+        mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth});
+}
+
+static inline void allow_allocations(void) {
+    refused_block = 0;
+    mem_env_disarm(disk);
+}
+
 static struct bzd_value value_of(const char *key) {
     struct bzd_spot spot;
     struct bzd_value value;
