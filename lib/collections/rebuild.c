@@ -25,8 +25,8 @@ bool bzd_rebuild_suits(struct bzd_editing *editing, const struct bzd_request *re
     if (bzd_editing_find(editing, bzd_element_name(request->elements), &found) != NULL)
         return true;
     /*
-     * The request probably adds members, which can also be loaded into the existing trees. That is faster if
-     * the set is larger than the request, or if they follow all others, as the jobs of a queue do.
+     * The request probably adds new members. Loading them into the existing trees is faster if the set is
+     * larger than the request, or if their scores exceed all others, as in a queue of jobs.
      */
     bzd_value_at(value, length - 1, &last);
     return length <= count && request->elements->score <= last.element.score;
