@@ -1,6 +1,7 @@
 # What the server shares with its tools: bytes, text, numbers, lists, maps and the marks of an import.
 add_library(
     blitzdb_server_base STATIC
+    arena.c
     slice.c
     copy.c
     hash_set.c

@@ -51,7 +51,6 @@ target_sources(
             json/document.c
             json/edit.c
             json/inspect.c
-            search/arena.c
             search/schema.c
             search/explain.c
             search/query_context.c

@@ -26,11 +26,14 @@ static void unwatch(struct bzs_multi *multi) {
     bzs_map_deinit(&multi->watched_map);
 }
 
-void bzs_queued_destroy(struct bzs_queued *queued) {
-    if (queued == NULL)
-        return;
+static void deinit_queued(struct bzs_queued *queued) {
     bzs_command_wipe(queued->command, queued->argv, queued->argc);
     bzs_large_value_destroy(queued->large_value);
+}
+
+void bzs_queued_destroy(struct bzs_queued *queued) {
+    if (queued != NULL)
+        deinit_queued(queued);
     free(queued);
 }
 
@@ -39,7 +42,8 @@ void bzs_multi_destroy(struct bzs_multi *multi) {
         return;
     unwatch(multi);
     for (size_t i = 0; i < multi->command_count; i++)
-        bzs_queued_destroy(multi->commands[i]);
+        deinit_queued(multi->commands[i]);
+    bzs_arena_deinit(&multi->arena);
     free(multi->commands);
     free(multi);
 }
@@ -87,17 +91,19 @@ bool bzs_multi_watch(struct bzs_multi *multi, const struct bzs_multi_key *key) {
     return add_watched(multi, key->keyspace, key->name, key->hash);
 }
 
-/** Copies a command, except for the arguments that `large_value` holds. `size_out` includes those. */
-static struct bzs_queued *copy_command(const struct bzs_command *command, const struct bzs_slice *argv,
-                                       size_t argc, const struct bzs_large_value *large_value,
-                                       size_t *size_out) {
+/** Returns the size of a command's copy, without the arguments that `large_value` holds. */
+static size_t size_of_copy(const struct bzs_slice *argv, size_t argc,
+                           const struct bzs_large_value *large_value) {
     size_t size = sizeof(struct bzs_queued) + argc * sizeof(struct bzs_slice);
     for (size_t i = 0; i < argc; i++)
         size += bzs_large_value_holds(large_value, argv[i]) ? 0 : argv[i].size;
-    struct bzs_queued *queued = malloc(size);
-    if (queued == NULL)
-        return NULL;
-    *queued = (struct bzs_queued){.command = command, .argc = argc};
+    return size;
+}
+
+/** Copies a command into a block of size_of_copy() bytes. The copy takes over `large_value`. */
+static void copy_command(struct bzs_queued *queued, const struct bzs_command *command,
+                         const struct bzs_slice *argv, size_t argc, struct bzs_large_value *large_value) {
+    *queued = (struct bzs_queued){.command = command, .large_value = large_value, .argc = argc};
     char *to = (char *)&queued->argv[argc];
     for (size_t i = 0; i < argc; i++) {
         queued->argv[i] = argv[i];
@@ -108,30 +114,32 @@ static struct bzs_queued *copy_command(const struct bzs_command *command, const 
             memcpy(to, argv[i].data, argv[i].size);
         to += argv[i].size;
     }
-    *size_out = size + bzs_large_value_received(large_value);
-    return queued;
 }
 
 struct bzs_queued *bzs_queued_create(const struct bzs_command *command, const struct bzs_slice *argv,
                                      size_t argc, size_t *size_out) {
-    return copy_command(command, argv, argc, NULL, size_out);
+    *size_out = size_of_copy(argv, argc, NULL);
+    struct bzs_queued *queued = malloc(*size_out);
+    if (queued != NULL)
+        copy_command(queued, command, argv, argc, NULL);
+    return queued;
 }
 
 bool bzs_multi_add(struct bzs_multi *multi, const struct bzs_command *command, const struct bzs_slice *argv,
                    size_t argc, struct bzs_large_value **large_value) {
-    size_t size = 0;
     struct bzs_queued **commands =
         bzs_grow(multi->commands, multi->command_count, &multi->command_capacity, sizeof(*commands));
     if (commands == NULL)
         return false;
     multi->commands = commands;
-    struct bzs_queued *queued = copy_command(command, argv, argc, *large_value, &size);
+    const size_t size = size_of_copy(argv, argc, *large_value);
+    struct bzs_queued *queued = bzs_arena_alloc_bytes(&multi->arena, size);
     if (queued == NULL)
         return false;
-    queued->large_value = *large_value;
+    copy_command(queued, command, argv, argc, *large_value);
     *large_value = NULL;
     multi->commands[multi->command_count++] = queued;
-    multi->memory_bytes += size + sizeof(struct bzs_queued *);
+    multi->memory_bytes += size + bzs_large_value_received(queued->large_value) + sizeof(struct bzs_queued *);
     multi->flags |= command->flags;
     multi->may_write |= bzs_command_may_write(command);
     /* Only PFCOUNT has this flag and this trait, and it caches an estimate only if it has one key. */

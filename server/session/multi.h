@@ -26,6 +26,7 @@
 
 #include <blitzdb/blitzdb.h>
 
+#include "base/arena.h"
 #include "base/map.h"
 #include "catalog/declaration.h"
 #include "session/large_value.h"
@@ -75,7 +76,8 @@ struct bzs_multi {
     blitzdb_section *section; /**< set while EXEC runs, except in a script execution */
     struct bzs_queued **commands;
     size_t command_count, command_capacity;
-    size_t memory_bytes; /**< of the queue and the watches */
+    struct bzs_arena arena; /**< holds the copies that `commands` points to */
+    size_t memory_bytes;    /**< of the queue and the watches */
     blitzdb_watch **watches;
     size_t watch_count, watch_capacity;
     struct bzs_watched *watched; /**< the watched keys as a list */

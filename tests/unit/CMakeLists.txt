@@ -196,6 +196,7 @@ blitzdb_add_unit_test(lib/write/assignment)
 
 if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/backup/backup_pace blitzdb_server_core)
+    blitzdb_add_unit_test(server/base/server_arena blitzdb_server_base -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
     blitzdb_add_unit_test(server/base/copy blitzdb_server_base)
     blitzdb_add_unit_test(server/base/cycle_clock blitzdb_server_base -Wl,--wrap=clock_gettime)
     blitzdb_add_unit_test(server/base/hash_set blitzdb_server_base -Wl,--wrap=calloc)

@@ -11,8 +11,8 @@
 
 #include <blitzdb/aggregate.h>
 
+#include "base/arena.h"
 #include "commands/command.h"
-#include "commands/search/arena.h"
 #include "commands/search/schema.h"
 
 static inline blitzdb_bytes bzs_bytes_of_slice(struct bzs_slice slice) {

@@ -1,0 +1,33 @@
+/**
+ * @file
+ * @brief An arena: many allocations that are freed together. A zeroed arena is empty.
+ *
+ * A small arena gets each allocation from malloc(), so it wastes no memory. A large arena cuts them from a
+ * few large blocks, which the thread keeps for reuse (spare_buffers.h). Otherwise the C library would return
+ * the memory to the system, and the next large arena would pay for new pages. What exceeds the amount that a
+ * thread keeps comes from malloc() again.
+ */
+#ifndef BLITZDB_SERVER_ARENA_H
+#define BLITZDB_SERVER_ARENA_H
+
+#include "base/slice.h"
+
+/** The allocations of one command or transaction. */
+struct bzs_arena {
+    struct bzs_arena_block *top;
+    size_t total_bytes; /**< The size of all blocks together. */
+};
+
+/** Returns uninitialized memory that is aligned for any type, or NULL if memory runs out. */
+void *bzs_arena_alloc_bytes(struct bzs_arena *arena, size_t size);
+
+/** Returns a zeroed array that is aligned for any type, or NULL if memory runs out. */
+void *bzs_arena_alloc(struct bzs_arena *arena, size_t count, size_t item_size);
+
+/** Returns a zero-terminated copy, or NULL if memory runs out. */
+char *bzs_arena_copy(struct bzs_arena *arena, struct bzs_slice text);
+
+/** Frees all allocations. */
+void bzs_arena_deinit(struct bzs_arena *arena);
+
+#endif
