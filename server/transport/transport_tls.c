@@ -33,8 +33,10 @@ void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tl
 #include "transport/tls/library.h"
 
 /* A record header has a type byte, two version bytes and two length bytes (RFC 5246, 6.2). */
-enum { HEAD_SIZE = 5, RECORD_SIZE_MAX = HEAD_SIZE + 16384 + 2048, ALERT_TYPE = 21, HANDSHAKE_TYPE = 22 };
+enum { HEAD_SIZE = 5, PLAINTEXT_MAX = 16384, RECORD_SIZE_MAX = HEAD_SIZE + PLAINTEXT_MAX + 2048 };
+enum { ALERT_TYPE = 21, HANDSHAKE_TYPE = 22 };
 enum { ENCRYPTED_MAX = 64 * 1024 }; /* The maximum number of plaintext bytes that are encrypted at a time. */
+enum { UNSENT_SIZE = ENCRYPTED_MAX + 256 }; /* Their size with the headers and tags of their records. */
 
 _Static_assert(BZS_STREAM_ROOM_MIN > RECORD_SIZE_MAX, "a fragment can be completed");
 
@@ -226,14 +228,43 @@ static ssize_t receive_tls(struct bzs_stream *stream, void *buffer, size_t size)
 
 /* ---- Sending ---- */
 
-static void encrypt_part(struct bzs_stream *stream, const struct iovec *part) {
+/** A position in the parts that a caller wants to send. */
+struct cursor {
+    const struct iovec *part, *end;
+    size_t offset; /**< The number of bytes of `part` that precede the position. */
+};
+
+/** Returns up to `size_max` bytes of the current part, and moves the cursor past them. */
+static struct iovec take(struct cursor *cursor, size_t size_max) {
+    const size_t rest = cursor->part->iov_len - cursor->offset;
+    const struct iovec bytes = {(char *)cursor->part->iov_base + cursor->offset,
+                                rest < size_max ? rest : size_max};
+    cursor->offset = rest > size_max ? cursor->offset + size_max : 0;
+    cursor->part += rest <= size_max;
+    return bytes;
+}
+
+/** Returns the plaintext of the next record. Short parts are joined in `buffer`, so they share a record. */
+static struct iovec take_plaintext(struct cursor *cursor, char buffer[PLAINTEXT_MAX]) {
+    if (cursor->part + 1 == cursor->end || cursor->part->iov_len - cursor->offset >= PLAINTEXT_MAX)
+        return take(cursor, PLAINTEXT_MAX);
+    size_t size = 0;
+    while (size < PLAINTEXT_MAX && cursor->part < cursor->end) {
+        const struct iovec bytes = take(cursor, PLAINTEXT_MAX - size);
+        memcpy(buffer + size, bytes.iov_base, bytes.iov_len);
+        size += bytes.iov_len;
+    }
+    return (struct iovec){buffer, size};
+}
+
+/** Encrypts a plaintext into `unsent`. That takes several records if the peer has asked for small ones. */
+static void encrypt_plaintext(struct bzs_stream *stream, struct iovec plaintext) {
     struct channel *channel = channel_of(stream);
-    for (size_t done = 0;
-         done < part->iov_len && channel->encrypted < ENCRYPTED_MAX && !channel->is_closed;) {
-        size_t rest = part->iov_len - done;
+    for (size_t done = 0; done < plaintext.iov_len && !channel->is_closed;) {
+        size_t rest = plaintext.iov_len - done;
         ssize_t size = channel->is_canceled ? (ssize_t)rest
                                             : bzs_gnutls.record_send(channel->peer.session,
-                                                                     (char *)part->iov_base + done, rest);
+                                                                     (char *)plaintext.iov_base + done, rest);
         if (size < 0) {
             fail_by_code(stream, (int)size);
             return;
@@ -243,12 +274,25 @@ static void encrypt_part(struct bzs_stream *stream, const struct iovec *part) {
     }
 }
 
-static struct iovec encrypt_parts(struct bzs_stream *stream, const struct iovec *parts, size_t count) {
-    const struct bzs_input *unsent = &channel_of(stream)->unsent;
-    bool takes_more = channel_of(stream)->encrypted == 0 && !stream->is_handshaking;
-    for (size_t i = 0; takes_more && i < count; i++)
-        encrypt_part(stream, &parts[i]);
+/** Encrypts the next bytes, unless earlier ones are still unsent. Returns the bytes to send. */
+static struct iovec encrypt_next(struct bzs_stream *stream, struct cursor *cursor) {
+    struct channel *channel = channel_of(stream);
+    struct bzs_input *unsent = &channel->unsent;
+    const bool takes_more = channel->encrypted == 0 && !stream->is_handshaking;
+    while (takes_more && cursor->part < cursor->end && channel->encrypted < ENCRYPTED_MAX &&
+           !channel->is_closed) {
+        char buffer[PLAINTEXT_MAX];
+        const struct iovec plaintext = take_plaintext(cursor, buffer);
+        /* Growing with each record would copy the earlier ones. If this fails, push() tries again. */
+        if (channel->encrypted == 0 && cursor->part < cursor->end)
+            (void)bzs_input_reserve(unsent, UNSENT_SIZE);
+        encrypt_plaintext(stream, plaintext);
+    }
     return (struct iovec){unsent->data != NULL ? unsent->data + unsent->begin : NULL, bzs_input_size(unsent)};
+}
+
+static struct iovec encrypt_parts(struct bzs_stream *stream, const struct iovec *parts, size_t count) {
+    return encrypt_next(stream, &(struct cursor){parts, parts + count, 0});
 }
 
 static ssize_t note_sent(struct bzs_stream *stream, size_t size) {
@@ -264,10 +308,19 @@ static ssize_t note_sent(struct bzs_stream *stream, size_t size) {
     return (ssize_t)encrypted;
 }
 
+/** Encrypts and sends in turns, until all parts have been sent or the socket is full. */
 static ssize_t send_tls(struct bzs_stream *stream, const struct iovec *parts, size_t count) {
-    const struct iovec bytes = encrypt_parts(stream, parts, count);
-    ssize_t sent = bzs_transport_plain.send(stream, &bytes, 1);
-    return sent < 0 ? sent : with_errno(note_sent(stream, (size_t)sent));
+    struct cursor cursor = {parts, count > 0 ? parts + count : parts, 0};
+    /* The first bytes of the parts may have been encrypted by an earlier call. */
+    const bool resumes = channel_of(stream)->encrypted > 0;
+    ssize_t total = 0, accepted;
+    do {
+        const struct iovec bytes = encrypt_next(stream, &cursor);
+        const ssize_t sent = bzs_transport_plain.send(stream, &bytes, 1);
+        accepted = sent < 0 ? -errno : note_sent(stream, (size_t)sent);
+        total += accepted > 0 ? accepted : 0;
+    } while (accepted > 0 && !resumes && cursor.part < cursor.end);
+    return with_errno(total > 0 ? total : accepted);
 }
 
 /* ---- Opening and closing ---- */
