@@ -83,24 +83,35 @@ void bzs_info_put_errorstats(const struct bzs_server *server, struct bzs_reply *
     }
 }
 
+/** The percentiles of INFO latencystats. Their labels are formatted once for all commands. */
+struct percentiles {
+    size_t count;
+    double percentages[BZS_PERCENTILES_MAX];
+    char labels[BZS_PERCENTILES_MAX][sizeof(",p1.23456789e-100=")];
+};
+
 static void put_latencystat(const struct bzs_server *server, const struct bzs_command *command,
-                            struct bzs_reply *text) {
+                            const struct percentiles *percentiles, struct bzs_reply *text) {
     struct bzs_histogram_sum sum;
     if (!bzs_account_histogram(server, command, &sum))
         return;
-    double percentiles[BZS_PERCENTILES_MAX];
-    size_t count = bzs_config_percentiles(server->config, percentiles);
     bzs_info_put(text, "latency_percentiles_usec_%s:", command->name);
-    for (size_t i = 0; i < count; i++)
-        bzs_info_put(text, "%sp%.9g=%.3f", i > 0 ? "," : "", percentiles[i],
-                     (double)bzs_histogram_percentile(&sum, percentiles[i]) / 1000.0);
+    for (size_t i = 0; i < percentiles->count; i++) {
+        const unsigned long long nanoseconds = bzs_histogram_percentile(&sum, percentiles->percentages[i]);
+        bzs_info_put(text, "%s%llu.%03llu", percentiles->labels[i], nanoseconds / 1000, nanoseconds % 1000);
+    }
     bzs_info_put(text, "\r\n");
 }
 
 void bzs_info_put_latencystats(const struct bzs_server *server, struct bzs_reply *text) {
+    struct percentiles percentiles;
+    percentiles.count = bzs_config_percentiles(server->config, percentiles.percentages);
+    for (size_t i = 0; i < percentiles.count; i++)
+        snprintf(percentiles.labels[i], sizeof(percentiles.labels[i]), "%sp%.9g=", i > 0 ? "," : "",
+                 percentiles.percentages[i]);
     struct bzs_catalog_walk walk = {0};
     for (const struct bzs_command *command; (command = bzs_catalog_next(&walk)) != NULL;)
-        put_latencystat(server, command, text);
+        put_latencystat(server, command, &percentiles, text);
 }
 
 /** The counters that are not empty: the longest duration of each in nanoseconds, and how many it counted. */

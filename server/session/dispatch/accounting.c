@@ -31,10 +31,10 @@ static void follow_reset(struct bzs_account *account, uint64_t generation) {
     for (size_t i = 0; i < account->command_count; i++) {
         struct bzs_command_account *command = &account->commands[i];
         struct bzs_histogram *histogram = atomic_load(&command->histogram);
-        atomic_store(&command->calls, 0);
-        atomic_store(&command->nanoseconds, 0);
-        atomic_store(&command->rejected, 0);
-        atomic_store(&command->failed, 0);
+        atomic_store_explicit(&command->calls, 0, memory_order_relaxed);
+        atomic_store_explicit(&command->nanoseconds, 0, memory_order_relaxed);
+        atomic_store_explicit(&command->rejected, 0, memory_order_relaxed);
+        atomic_store_explicit(&command->failed, 0, memory_order_relaxed);
         if (histogram != NULL)
             bzs_histogram_clear(histogram);
     }
@@ -278,15 +278,19 @@ struct bzs_command_sum bzs_account_sum(const struct bzs_server *server, const st
 
 bool bzs_account_histogram(const struct bzs_server *server, const struct bzs_command *command,
                            struct bzs_histogram_sum *sum_out) {
-    *sum_out = (struct bzs_histogram_sum){.total = 0};
+    sum_out->total = 0;
     for (unsigned i = 0; i < server->worker_count; i++) {
         const struct bzs_account *account = valid_account(server, i);
         const struct bzs_histogram *histogram =
             account != NULL ? atomic_load_explicit(&account->commands[bzs_command_id(command)].histogram,
                                                    memory_order_acquire)
                             : NULL;
-        if (histogram != NULL)
-            bzs_histogram_collect(histogram, sum_out);
+        if (histogram == NULL)
+            continue;
+        /* The sum takes 4 KiB, so it is not cleared for the many commands that have never been used. */
+        if (sum_out->total == 0)
+            *sum_out = (struct bzs_histogram_sum){};
+        bzs_histogram_collect(histogram, sum_out);
     }
     return sum_out->total > 0;
 }
