@@ -125,8 +125,25 @@ static struct bzs_reply *buffer_for_invalidation(struct bzs_session *session, co
     return session->reply;
 }
 
+static void release_message(void *message) {
+    bzs_message_release(message);
+}
+
+/* All receivers of a message of at least this size send it from the same memory, instead of copying it. */
+enum { SHARED_SIZE_MIN = 2 * 1024 };
+
+/** Appends the bytes of a message from `offset` on to a client's output. */
+static void append_message(struct bzs_session *session, struct bzs_message *message, size_t offset) {
+    const char *bytes = message->bytes + offset;
+    const size_t size = message->size - offset;
+    if (size < SHARED_SIZE_MIN)
+        bzs_reply_raw(session->reply, bytes, size);
+    else
+        bzs_reply_raw_kept(session->reply, bytes, size, release_message, bzs_message_hold(message));
+}
+
 static void write_invalidation(struct bzs_session *session, const struct bzs_envelope *envelope) {
-    const struct bzs_message *message = envelope->message;
+    struct bzs_message *message = envelope->message;
     const char *head = head_of_invalidation(session, envelope->via != NULL);
     if (head == NULL)
         return;
@@ -134,21 +151,23 @@ static void write_invalidation(struct bzs_session *session, const struct bzs_env
     bzs_reply_raw(reply, head, strlen(head));
     if (message->size == 0)
         bzs_reply_null(reply);
+    else if (reply == session->reply)
+        append_message(session, message, 0);
     else
         bzs_reply_raw(reply, message->bytes, message->size);
     session->reply->failed |= reply->failed;
 }
 
 static void write_message(struct bzs_session *session, const struct bzs_envelope *envelope) {
-    const struct bzs_message *message = envelope->message;
+    struct bzs_message *message = envelope->message;
     bool is_resp3 = session->reply->protocol >= 3;
     if (message->kind == BZS_MESSAGE_INVALIDATE) {
         write_invalidation(session, envelope);
     } else if (message->kind == BZS_MESSAGE_PLAIN) {
-        bzs_reply_raw(session->reply, message->bytes, message->size);
+        append_message(session, message, 0);
     } else if (message->kind == BZS_MESSAGE_PUSH || is_resp3) {
         bzs_reply_raw(session->reply, is_resp3 ? ">" : "*", 1);
-        bzs_reply_raw(session->reply, message->bytes + 1, message->size - 1);
+        append_message(session, message, 1);
     }
 }
 

@@ -15,7 +15,8 @@ enum {
     SEND_SIZE = 512 * 1024, /* Each client may be sent this many bytes in one iteration. */
     /* The clients of one batch share an allowance of this many further bytes. */
     SEND_EXTRA_SIZE = 2 * 1024 * 1024,
-    SENT_PARTS_MAX = 16,               /* The most pieces of output in one system call. */
+    BATCHED_TLS_SIZE = 4 * 1024,       /* The most output of a TLS connection that is sent in a batch. */
+    SENT_PARTS_MAX = 256,              /* The most pieces of output in one system call. */
     LINGER_READS_MAX = 16,             /* The most reads that discard input before a close. */
     UNAUTHENTICATED_OUTPUT_MAX = 1024, /* The most bytes that an unauthenticated client may leave unread. */
 };
@@ -68,6 +69,16 @@ static void note_sent(struct bzs_worker *worker, struct bzs_connection *connecti
     }
 }
 
+/**
+ * Returns true if a connection's output should be sent together with that of others. A batch keeps the
+ * encrypted output of all its connections in memory at once, whereas single sends reuse one buffer.
+ */
+static bool can_send_in_batch(const struct bzs_connection *connection, size_t sendable) {
+    const size_t size_max = connection->stream.transport->encode != NULL ? BATCHED_TLS_SIZE : SEND_SIZE;
+    return connection->reply.values == NULL && sendable > 0 && sendable <= size_max &&
+           !connection->session.is_forwarded;
+}
+
 /** Sends the output that is not held. Contiguous output goes in one batch, and the rest one by one. */
 static void send_output(struct bzs_loop *loop, struct bzs_connection *const *connections, size_t count) {
     struct bzs_transfer transfers[BZS_TRANSFERS_MAX];
@@ -81,8 +92,7 @@ static void send_output(struct bzs_loop *loop, struct bzs_connection *const *con
         if ((sendable == 0 && !connection->stream.has_unsent) || connection->session.close_now ||
             connection->is_broken)
             continue;
-        if (reply->values == NULL && sendable > 0 && sendable <= SEND_SIZE &&
-            !connection->session.is_forwarded)
+        if (can_send_in_batch(connection, sendable))
             transfers[together++] =
                 (struct bzs_transfer){&connection->stream, {reply->data + reply->sent, sendable}, 0};
         else

@@ -299,16 +299,33 @@ void bzs_reply_bulk_integer(struct bzs_reply *reply, int64_t number) {
     reply->size += head_size + size + 2;
 }
 
+/** Appends bytes without copying them. The caller copies some bytes before and after them. */
+static void keep(struct bzs_reply *reply, const char *data, size_t size, void (*release)(void *owner),
+                 void *owner) {
+    const struct bzs_reply_value value = {bzs_reply_stream_end(reply), data, size, 0, release, owner};
+    reply->failed = reply->failed || !bzs_reply_values_add(&reply->values, &value);
+    if (reply->failed)
+        release(owner);
+}
+
 void bzs_reply_bulk_kept(struct bzs_reply *reply, const void *data, size_t size, void (*release)(void *owner),
                          void *owner) {
     bzs_reply_bulk_head(reply, size);
-    struct bzs_reply_value value = {bzs_reply_stream_end(reply), data, size, 0, release, owner};
-    if (reply->failed || !bzs_reply_values_add(&reply->values, &value)) {
-        reply->failed = true;
+    keep(reply, data, size, release, owner);
+    bzs_reply_raw(reply, "\r\n", 2);
+}
+
+void bzs_reply_raw_kept(struct bzs_reply *reply, const char *data, size_t size, void (*release)(void *owner),
+                        void *owner) {
+    if (size < 3) {
+        bzs_reply_raw(reply, data, size);
         release(owner);
         return;
     }
-    bzs_reply_raw(reply, "\r\n", 2);
+    const char last = data[size - 1];
+    bzs_reply_raw(reply, data, 1);
+    keep(reply, data + 1, size - 2, release, owner);
+    bzs_reply_raw(reply, &last, 1);
 }
 
 void bzs_reply_text(struct bzs_reply *reply, const char *text) {

@@ -3,8 +3,8 @@
  * @brief The part of the reply writer that sends values from their own memory, without copying them into the
  * output buffer.
  *
- * Each such value has an offset in the stream of buffered bytes, between the length line of its bulk string
- * and the CRLF after it. So the buffer is never empty while a value waits to be sent.
+ * Each such value has an offset in the stream of buffered bytes, and the buffer has bytes of the same reply
+ * before and after that offset. So the buffer is never empty while a value waits to be sent.
  */
 #ifndef BLITZDB_SERVER_REPLY_VALUES_H
 #define BLITZDB_SERVER_REPLY_VALUES_H
@@ -13,7 +13,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** The contents of a bulk string that is sent without being copied. */
+/** Bytes that are sent without being copied, such as the contents of a bulk string. */
 struct bzs_reply_value {
     uint64_t offset; /**< The value is sent before the buffered byte at this stream offset. */
     const char *data;

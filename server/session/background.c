@@ -149,17 +149,6 @@ void bzs_background_send_part(struct bzs_background *background, struct bzs_back
     bzs_worker_notify(background->worker, BZS_WORKER_WAITS);
 }
 
-/** Appends a part. Its first and last byte are copied, for the same reason as in lend_reply(). */
-static void lend_part(struct bzs_background_part *part, struct bzs_reply *reply) {
-    const struct bzs_slice bytes = part->bytes;
-    bool is_short = bytes.size < 3;
-    bzs_reply_raw(reply, bytes.data, is_short ? bytes.size : 1);
-    if (!is_short && lend(reply, (struct bzs_slice){bytes.data + 1, bytes.size - 2}, part->release, part))
-        bzs_reply_raw(reply, bytes.data + bytes.size - 1, 1);
-    else
-        part->release(part);
-}
-
 bool bzs_background_append_parts(struct bzs_background *background, struct bzs_reply *reply) {
     if (atomic_load_explicit(&background->parts, memory_order_relaxed) == NULL)
         return false;
@@ -172,7 +161,7 @@ bool bzs_background_append_parts(struct bzs_background *background, struct bzs_r
     }
     for (struct bzs_background_part *part = oldest; part != NULL; part = next) {
         next = part->next;
-        lend_part(part, reply);
+        bzs_reply_raw_kept(reply, part->bytes.data, part->bytes.size, part->release, part);
     }
     return true;
 }
