@@ -8,7 +8,6 @@ enum {
     SMALL_ARENA_MAX = 128 * 1024,
     /* The large blocks have few different sizes, so that the spare ones fit the next arena. */
     LARGE_BLOCK_MIN = 512 * 1024,
-    LARGE_BLOCK_FACTOR = 4,
     LARGE_BLOCK_MAX = 8 * 1024 * 1024,
 };
 
@@ -24,8 +23,8 @@ static size_t next_capacity(const struct bzs_arena *arena, size_t needed) {
         return needed;
     size_t capacity = LARGE_BLOCK_MIN;
     while (capacity < LARGE_BLOCK_MAX && (capacity < arena->total_bytes || capacity < needed))
-        capacity *= LARGE_BLOCK_FACTOR;
-    /* A large block that the thread cannot keep would always have new pages, while small ones may not. */
+        capacity *= 2;
+    /* Beyond what a thread keeps, sizes are exact, because malloc() often reuses those without faults. */
     return capacity > needed && arena->total_bytes + capacity <= BZS_SPARE_BYTES_MAX ? capacity : needed;
 }
 

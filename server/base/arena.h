@@ -2,10 +2,10 @@
  * @file
  * @brief An arena: many allocations that are freed together. A zeroed arena is empty.
  *
- * A small arena gets each allocation from malloc(), so it wastes no memory. A large arena cuts them from a
- * few large blocks, which the thread keeps for reuse (spare_buffers.h). Otherwise the C library would return
- * the memory to the system, and the next large arena would pay for new pages. What exceeds the amount that a
- * thread keeps comes from malloc() again.
+ * In a small arena, each allocation has a block of its own, so no memory is wasted. In a large arena, the
+ * allocations share a few large blocks, which the thread keeps for reuse (spare_buffers.h). Otherwise the C
+ * library would return the memory to the system, and the next large arena would pay for new pages. Once an
+ * arena is as large as a thread's spare buffers may be, each allocation has its own block again.
  */
 #ifndef BLITZDB_SERVER_ARENA_H
 #define BLITZDB_SERVER_ARENA_H

@@ -208,8 +208,11 @@ static void show(_Atomic uint32_t *shown, size_t size) {
 }
 
 void bzs_connection_update_output_stats(struct bzs_connection *connection) {
-    show(&connection->session.output_bytes, bzs_reply_pending(&connection->reply));
-    show(&connection->session.output_room, connection->reply.capacity);
+    const struct bzs_reply *reply = &connection->reply;
+    show(&connection->session.output_bytes, bzs_reply_pending(reply));
+    /* Values that are not copied count for each connection that keeps them in memory. */
+    show(&connection->session.output_room,
+         reply->capacity + (reply->values != NULL ? reply->values->pending : 0));
 }
 
 void bzs_connection_update_stats(struct bzs_connection *connection) {

@@ -12,40 +12,18 @@
 #include "session/shared/shared.h"
 
 enum {
-    SEND_SIZE = 512 * 1024, /* Each client may be sent this many bytes in one iteration. */
+    SEND_SIZE = 512 * 1024,    /* Each client may be sent this many bytes in one iteration. */
+    TLS_SEND_SIZE = 64 * 1024, /* Encrypted bytes cost more, so a TLS client gets fewer. */
     /* The clients of one batch share an allowance of this many further bytes. */
     SEND_EXTRA_SIZE = 2 * 1024 * 1024,
-    BATCHED_TLS_SIZE = 4 * 1024,       /* The most output of a TLS connection that is sent in a batch. */
-    SENT_PARTS_MAX = 256,              /* The most pieces of output in one system call. */
+    BATCHED_TLS_SIZE = 4 * 1024,       /* The maximum size of TLS output that is sent in a batch. */
+    SENT_PARTS_MAX = 256,              /* The maximum number of parts of the output in one system call. */
     LINGER_READS_MAX = 16,             /* The most reads that discard input before a close. */
     UNAUTHENTICATED_OUTPUT_MAX = 1024, /* The most bytes that an unauthenticated client may leave unread. */
 };
 
-/**
- * Sends `sendable` bytes of the output buffer, including the large values that the buffer only refers to. It
- * sends at most SEND_SIZE bytes plus `*extra_size`, and deducts the extra bytes that it uses. Without a
- * limit, a fast reader of a huge reply would keep the loop from serving others. The extra bytes save
- * iterations while few replies are large.
- */
-static ssize_t send_parts(struct bzs_connection *connection, size_t sendable, size_t *extra_size) {
-    const struct bzs_reply *reply = &connection->reply;
-    struct iovec parts[SENT_PARTS_MAX];
-    size_t count = 1;
-    size_t left = SEND_SIZE + *extra_size;
-    if (sendable == 0) /* Only the transport has bytes to send. */
-        count = 0;
-    else if (reply->values == NULL)
-        parts[0] = (struct iovec){reply->data + reply->sent, sendable};
-    else
-        count = bzs_reply_parts(reply, reply->discarded + reply->sent + sendable, parts, SENT_PARTS_MAX);
-    for (size_t i = 0; i < count; i++) {
-        parts[i].iov_len = parts[i].iov_len < left ? parts[i].iov_len : left;
-        left -= parts[i].iov_len;
-    }
-    ssize_t sent = connection->stream.transport->send(&connection->stream, parts, count);
-    if (sent > SEND_SIZE && left < *extra_size)
-        *extra_size = left;
-    return sent >= 0 ? sent : -errno;
+static bool encrypts(const struct bzs_connection *connection) {
+    return connection->stream.transport->encode != NULL;
 }
 
 /** Processes the result of a send, which is a number of bytes or a negated errno. */
@@ -70,16 +48,52 @@ static void note_sent(struct bzs_worker *worker, struct bzs_connection *connecti
 }
 
 /**
+ * Makes one attempt to send up to `*allowance` bytes, including the values that the output buffer only refers
+ * to, and deducts the bytes that were sent. Returns true if the socket may have room for more.
+ */
+static bool send_parts(struct bzs_worker *worker, struct bzs_connection *connection, size_t *allowance) {
+    const struct bzs_reply *reply = &connection->reply;
+    const uint64_t end = reply->discarded + reply->sent + bzs_connection_sendable(connection);
+    struct iovec parts[SENT_PARTS_MAX];
+    const size_t count = bzs_reply_parts(reply, end, parts, SENT_PARTS_MAX);
+    size_t offered = 0;
+    for (size_t i = 0; i < count; offered += parts[i++].iov_len)
+        if (parts[i].iov_len > *allowance - offered)
+            parts[i].iov_len = *allowance - offered;
+    const ssize_t sent = connection->stream.transport->send(&connection->stream, parts, count);
+    note_sent(worker, connection, sent >= 0 ? sent : -errno);
+    if (sent <= 0)
+        return false;
+    *allowance -= (size_t)sent < *allowance ? (size_t)sent : *allowance;
+    /* TLS takes a limited amount at a time, and reports a full socket as an error. */
+    return (size_t)sent == offered || encrypts(connection);
+}
+
+/**
+ * Sends the output of one connection until its socket is full or its allowance for this iteration is used up.
+ * Without a limit, a fast reader of a huge reply would keep the loop from serving others. The allowance
+ * includes `*extra_size`, which saves iterations while few replies are large. The extra bytes that are used
+ * are deducted.
+ */
+static void send_alone(struct bzs_worker *worker, struct bzs_connection *connection, size_t *extra_size) {
+    size_t allowance = (encrypts(connection) ? TLS_SEND_SIZE : SEND_SIZE) + *extra_size;
+    while (send_parts(worker, connection, &allowance) && allowance > 0 &&
+           bzs_connection_sendable(connection) > 0)
+        continue;
+    if (allowance < *extra_size)
+        *extra_size = allowance;
+}
+
+/**
  * Returns true if a connection's output should be sent together with that of others. A batch keeps the
  * encrypted output of all its connections in memory at once, whereas single sends reuse one buffer.
  */
 static bool can_send_in_batch(const struct bzs_connection *connection, size_t sendable) {
-    const size_t size_max = connection->stream.transport->encode != NULL ? BATCHED_TLS_SIZE : SEND_SIZE;
-    return connection->reply.values == NULL && sendable > 0 && sendable <= size_max &&
-           !connection->session.is_forwarded;
+    return connection->reply.values == NULL && !connection->session.is_forwarded && sendable > 0 &&
+           sendable <= (encrypts(connection) ? BATCHED_TLS_SIZE : SEND_SIZE);
 }
 
-/** Sends the output that is not held. Contiguous output goes in one batch, and the rest one by one. */
+/** Sends the output that is not held, in one batch as far as possible. */
 static void send_output(struct bzs_loop *loop, struct bzs_connection *const *connections, size_t count) {
     struct bzs_transfer transfers[BZS_TRANSFERS_MAX];
     size_t together = 0, extra_size = SEND_EXTRA_SIZE;
@@ -96,7 +110,7 @@ static void send_output(struct bzs_loop *loop, struct bzs_connection *const *con
             transfers[together++] =
                 (struct bzs_transfer){&connection->stream, {reply->data + reply->sent, sendable}, 0};
         else
-            note_sent(&loop->worker, connection, send_parts(connection, sendable, &extra_size));
+            send_alone(&loop->worker, connection, &extra_size);
     }
     bzs_ring_transfer(loop->ring, BZS_SEND, transfers, together);
     for (size_t i = 0; i < together; i++)

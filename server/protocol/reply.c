@@ -299,7 +299,7 @@ void bzs_reply_bulk_integer(struct bzs_reply *reply, int64_t number) {
     reply->size += head_size + size + 2;
 }
 
-/** Appends bytes without copying them. The caller copies some bytes before and after them. */
+/** Appends bytes without copying them. The caller must copy some bytes before and after them. */
 static void keep(struct bzs_reply *reply, const char *data, size_t size, void (*release)(void *owner),
                  void *owner) {
     const struct bzs_reply_value value = {bzs_reply_stream_end(reply), data, size, 0, release, owner};

@@ -36,7 +36,7 @@ void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tl
 enum { HEAD_SIZE = 5, PLAINTEXT_MAX = 16384, RECORD_SIZE_MAX = HEAD_SIZE + PLAINTEXT_MAX + 2048 };
 enum { ALERT_TYPE = 21, HANDSHAKE_TYPE = 22 };
 enum { ENCRYPTED_MAX = 64 * 1024 }; /* The maximum number of plaintext bytes that are encrypted at a time. */
-enum { UNSENT_SIZE = ENCRYPTED_MAX + 256 }; /* Their size with the headers and tags of their records. */
+enum { RECORDS_OVERHEAD = 256 }; /* Room for the headers and tags of the records for ENCRYPTED_MAX bytes. */
 
 _Static_assert(BZS_STREAM_ROOM_MIN > RECORD_SIZE_MAX, "a fragment can be completed");
 
@@ -230,7 +230,8 @@ static ssize_t receive_tls(struct bzs_stream *stream, void *buffer, size_t size)
 
 /** A position in the parts that a caller wants to send. */
 struct cursor {
-    const struct iovec *part, *end;
+    const struct iovec *part;
+    size_t count;  /**< The number of parts from `part` on. */
     size_t offset; /**< The number of bytes of `part` that precede the position. */
 };
 
@@ -239,17 +240,19 @@ static struct iovec take(struct cursor *cursor, size_t size_max) {
     const size_t rest = cursor->part->iov_len - cursor->offset;
     const struct iovec bytes = {(char *)cursor->part->iov_base + cursor->offset,
                                 rest < size_max ? rest : size_max};
-    cursor->offset = rest > size_max ? cursor->offset + size_max : 0;
-    cursor->part += rest <= size_max;
+    if (rest > size_max)
+        cursor->offset += size_max;
+    else
+        *cursor = (struct cursor){cursor->part + 1, cursor->count - 1, 0};
     return bytes;
 }
 
 /** Returns the plaintext of the next record. Short parts are joined in `buffer`, so they share a record. */
 static struct iovec take_plaintext(struct cursor *cursor, char buffer[PLAINTEXT_MAX]) {
-    if (cursor->part + 1 == cursor->end || cursor->part->iov_len - cursor->offset >= PLAINTEXT_MAX)
+    if (cursor->count == 1 || cursor->part->iov_len - cursor->offset >= PLAINTEXT_MAX)
         return take(cursor, PLAINTEXT_MAX);
     size_t size = 0;
-    while (size < PLAINTEXT_MAX && cursor->part < cursor->end) {
+    while (size < PLAINTEXT_MAX && cursor->count > 0) {
         const struct iovec bytes = take(cursor, PLAINTEXT_MAX - size);
         memcpy(buffer + size, bytes.iov_base, bytes.iov_len);
         size += bytes.iov_len;
@@ -274,25 +277,21 @@ static void encrypt_plaintext(struct bzs_stream *stream, struct iovec plaintext)
     }
 }
 
-/** Encrypts the next bytes, unless earlier ones are still unsent. Returns the bytes to send. */
-static struct iovec encrypt_next(struct bzs_stream *stream, struct cursor *cursor) {
+/** Encrypts the first bytes of the parts, unless earlier ones are still unsent. Returns the bytes to send. */
+static struct iovec encrypt_parts(struct bzs_stream *stream, const struct iovec *parts, size_t count) {
     struct channel *channel = channel_of(stream);
     struct bzs_input *unsent = &channel->unsent;
+    struct cursor cursor = {parts, count, 0};
     const bool takes_more = channel->encrypted == 0 && !stream->is_handshaking;
-    while (takes_more && cursor->part < cursor->end && channel->encrypted < ENCRYPTED_MAX &&
-           !channel->is_closed) {
+    while (takes_more && cursor.count > 0 && channel->encrypted < ENCRYPTED_MAX && !channel->is_closed) {
         char buffer[PLAINTEXT_MAX];
-        const struct iovec plaintext = take_plaintext(cursor, buffer);
+        const struct iovec plaintext = take_plaintext(&cursor, buffer);
         /* Growing with each record would copy the earlier ones. If this fails, push() tries again. */
-        if (channel->encrypted == 0 && cursor->part < cursor->end)
-            (void)bzs_input_reserve(unsent, UNSENT_SIZE);
+        if (channel->encrypted == 0 && cursor.count > 0)
+            (void)bzs_input_reserve(unsent, ENCRYPTED_MAX + RECORDS_OVERHEAD);
         encrypt_plaintext(stream, plaintext);
     }
     return (struct iovec){unsent->data != NULL ? unsent->data + unsent->begin : NULL, bzs_input_size(unsent)};
-}
-
-static struct iovec encrypt_parts(struct bzs_stream *stream, const struct iovec *parts, size_t count) {
-    return encrypt_next(stream, &(struct cursor){parts, parts + count, 0});
 }
 
 static ssize_t note_sent(struct bzs_stream *stream, size_t size) {
@@ -308,19 +307,10 @@ static ssize_t note_sent(struct bzs_stream *stream, size_t size) {
     return (ssize_t)encrypted;
 }
 
-/** Encrypts and sends in turns, until all parts have been sent or the socket is full. */
 static ssize_t send_tls(struct bzs_stream *stream, const struct iovec *parts, size_t count) {
-    struct cursor cursor = {parts, count > 0 ? parts + count : parts, 0};
-    /* The first bytes of the parts may have been encrypted by an earlier call. */
-    const bool resumes = channel_of(stream)->encrypted > 0;
-    ssize_t total = 0, accepted;
-    do {
-        const struct iovec bytes = encrypt_next(stream, &cursor);
-        const ssize_t sent = bzs_transport_plain.send(stream, &bytes, 1);
-        accepted = sent < 0 ? -errno : note_sent(stream, (size_t)sent);
-        total += accepted > 0 ? accepted : 0;
-    } while (accepted > 0 && !resumes && cursor.part < cursor.end);
-    return with_errno(total > 0 ? total : accepted);
+    const struct iovec bytes = encrypt_parts(stream, parts, count);
+    ssize_t sent = bzs_transport_plain.send(stream, &bytes, 1);
+    return sent < 0 ? sent : with_errno(note_sent(stream, (size_t)sent));
 }
 
 /* ---- Opening and closing ---- */

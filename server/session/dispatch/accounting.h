@@ -149,7 +149,7 @@ static inline void bzs_timing_batch_add(struct bzs_timing_batch *batch, const st
 
 /** Adds up one command over all loops. */
 struct bzs_command_sum bzs_account_sum(const struct bzs_server *server, const struct bzs_command *command);
-/** Adds up the histograms of one command over all loops; false if it was never called. */
+/** Adds up a command's histograms over all loops. Returns false, and no sum, if it was never called. */
 bool bzs_account_histogram(const struct bzs_server *server, const struct bzs_command *command,
                            struct bzs_histogram_sum *sum_out);
 

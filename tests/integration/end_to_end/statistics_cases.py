@@ -45,7 +45,7 @@ def case_commandstats(server):
     expect(histogram[b"calls"] == 200 and counts == sorted(counts) and counts[-1] == 200, "%r" % histogram)
     spread = numbers(client, "blitzdb_histograms", "blitzdb_histogram_ns_")
     durations = [int(duration) for duration in spread["get"]]
-    expect(all(round(each * 1000) in durations for each in late["get"].values()), "a percentile is a bucket's end")
+    expect(all(round(each * 1000) in durations for each in late["get"].values()), "percentiles are bucket bounds")
     expect(sum(spread["get"].values()) == 200 and durations == sorted(durations), "all GETs: %r" % spread["get"])
     expect("del" not in spread, "what never ran: %r" % spread)
     expect(not numbers(client, "all", "blitzdb_histogram"), "for whoever asks for it by its name")

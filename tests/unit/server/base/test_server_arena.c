@@ -53,6 +53,13 @@ Test(arena, a_small_arena_wastes_no_memory) {
     cr_assert_lt(arena.total_bytes, (size_t)101 * KIB);
 }
 
+Test(arena, a_large_arena_wastes_little_more_than_half) {
+    for (size_t used = MIB; used < BZS_SPARE_BYTES_MAX; used += MIB) {
+        fill(MIB);
+        cr_assert_lt(arena.total_bytes, used * 5 / 2);
+    }
+}
+
 Test(arena, no_large_block_exceeds_what_a_thread_keeps) {
     fill(BZS_SPARE_BYTES_MAX);
     cr_assert_lt(arena.total_bytes, BZS_SPARE_BYTES_MAX + MIB);

@@ -70,12 +70,14 @@ Test(delivery, an_invalidation_is_not_copied) {
     bzs_message_release(message);
 }
 
-Test(delivery, a_shared_message_counts_toward_the_output_limit) {
+Test(delivery, a_shared_message_counts_as_memory_and_toward_the_output_limit) {
     server->config->output_limits[BZS_OUTPUT_PUBSUB].hard = PAYLOAD_SIZE * 3 / 2;
     for (int count = 1; count <= 2; count++) {
         publish();
         bzs_delivery_take_mail(loop);
         cr_assert_eq(resp2->session.close_now, count == 2);
+        bzs_connection_update_stats(resp2);
+        cr_assert_gt(resp2->session.output_room, (uint32_t)(count * PAYLOAD_SIZE));
     }
 }
 
