@@ -345,6 +345,7 @@ def messages() -> Iterator[Workload]:
     row = partial(Workload, "pubsub", size=5, unit="subscribers", pipeline=4)
     yield row("broadcast", lambda s: f"PUBLISH all {VALUE}", subscriptions=each(lambda n: "SUBSCRIBE all"))
     yield row("broadcast-burst", lambda s: f"PUBLISH all {VALUE}", subscriptions=each(lambda n: "SUBSCRIBE all"), pipeline=32)
+    yield row("broadcast-large", lambda s: f"PUBLISH all {'m' * 4000}", subscriptions=each(lambda n: "SUBSCRIBE all"))
     yield row("channels", lambda s: f"PUBLISH user:{s.any} {VALUE}", subscriptions=each(lambda n: f"SUBSCRIBE user:{n}"))
     yield row("patterns", lambda s: f"PUBLISH user:{s.any}:mail {VALUE}", subscriptions=each(lambda n: f"PSUBSCRIBE user:{n}:*"))
 
