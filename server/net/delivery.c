@@ -129,17 +129,23 @@ static void release_message(void *message) {
     bzs_message_release(message);
 }
 
-/* All receivers of a message of at least this size send it from the same memory, instead of copying it. */
-enum { SHARED_SIZE_MIN = 2 * 1024 };
+/**
+ * Returns true if all receivers should send a message from the same memory, instead of copying it. Copying a
+ * medium-sized message is cheaper, unless there are so many copies that they do not fit into the cache.
+ */
+static bool is_worth_sharing(const struct bzs_mail *mail, size_t size) {
+    enum { MEDIUM_SIZE = 512, LARGE_SIZE = 2 * 1024, COPIED_BYTES_MAX = 3 * 1024 * 1024 };
+    return size >= LARGE_SIZE || (size >= MEDIUM_SIZE && mail->count * size > COPIED_BYTES_MAX);
+}
 
 /** Appends the bytes of a message from `offset` on to a client's output. */
 static void append_message(struct bzs_session *session, struct bzs_message *message, size_t offset) {
     const char *bytes = message->bytes + offset;
     const size_t size = message->size - offset;
-    if (size < SHARED_SIZE_MIN)
-        bzs_reply_raw(session->reply, bytes, size);
-    else
+    if (is_worth_sharing(&bzs_loop_of(session->worker)->mail, size))
         bzs_reply_raw_kept(session->reply, bytes, size, release_message, bzs_message_hold(message));
+    else
+        bzs_reply_raw(session->reply, bytes, size);
 }
 
 static void write_invalidation(struct bzs_session *session, const struct bzs_envelope *envelope) {

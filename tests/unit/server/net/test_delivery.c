@@ -60,6 +60,17 @@ Test(delivery, subscribers_share_a_message) {
     cr_assert_eq(expect_output(resp3, ">3\r\n$7\r\nmessage\r\n$4\r\nnews\r\n$10000\r\n"), shared);
 }
 
+Test(delivery, medium_messages_are_shared_only_in_a_large_burst) {
+    payload[1000] = '\0';
+    publish();
+    bzs_delivery_take_mail(loop);
+    cr_assert_null(resp2->reply.values);
+    for (int i = 0; i < 2000; i++)
+        publish();
+    bzs_delivery_take_mail(loop);
+    cr_assert_eq(resp2->reply.values->end, 2000);
+}
+
 Test(delivery, an_invalidation_is_not_copied) {
     const struct bzs_slice key = bzs_slice_of(payload);
     struct bzs_message *message = bzs_message_of_bulks(BZS_MESSAGE_INVALIDATE, &key, 1);
