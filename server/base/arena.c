@@ -24,7 +24,10 @@ static size_t next_capacity(const struct bzs_arena *arena, size_t needed) {
     size_t capacity = LARGE_BLOCK_MIN;
     while (capacity < LARGE_BLOCK_MAX && (capacity < arena->total_bytes || capacity < needed))
         capacity *= 2;
-    /* Beyond what a thread keeps, sizes are exact, because malloc() often reuses those without faults. */
+    /*
+     * A large block that exceeds the limit for spare buffers would be unmapped after each use. Small blocks
+     * are better then, because malloc() can often reuse their pages.
+     */
     return capacity > needed && arena->total_bytes + capacity <= BZS_SPARE_BYTES_MAX ? capacity : needed;
 }
 

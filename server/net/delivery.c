@@ -157,7 +157,7 @@ static void write_invalidation(struct bzs_session *session, const struct bzs_env
     bzs_reply_raw(reply, head, strlen(head));
     if (message->size == 0)
         bzs_reply_null(reply);
-    else if (reply == session->reply)
+    else if (reply == session->reply) /* The buffer for held invalidations is copied later anyway. */
         append_message(session, message, 0);
     else
         bzs_reply_raw(reply, message->bytes, message->size);

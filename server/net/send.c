@@ -72,8 +72,8 @@ static bool send_parts(struct bzs_worker *worker, struct bzs_connection *connect
 /**
  * Sends the output of one connection until its socket is full or its allowance for this iteration is used up.
  * Without a limit, a fast reader of a huge reply would keep the loop from serving others. The allowance
- * includes `*extra_size`, which saves iterations while few replies are large. The extra bytes that are used
- * are deducted.
+ * includes `*extra_size`, which all connections of a batch share, so the bytes that this connection takes
+ * from it are deducted.
  */
 static void send_alone(struct bzs_worker *worker, struct bzs_connection *connection, size_t *extra_size) {
     size_t allowance = (encrypts(connection) ? TLS_SEND_SIZE : SEND_SIZE) + *extra_size;

@@ -299,9 +299,8 @@ void bzs_reply_bulk_integer(struct bzs_reply *reply, int64_t number) {
     reply->size += head_size + size + 2;
 }
 
-/** Appends bytes without copying them. The caller must copy some bytes before and after them. */
-static void keep(struct bzs_reply *reply, const char *data, size_t size, void (*release)(void *owner),
-                 void *owner) {
+void bzs_reply_keep(struct bzs_reply *reply, const char *data, size_t size, void (*release)(void *owner),
+                    void *owner) {
     const struct bzs_reply_value value = {bzs_reply_stream_end(reply), data, size, 0, release, owner};
     reply->failed = reply->failed || !bzs_reply_values_add(&reply->values, &value);
     if (reply->failed)
@@ -311,7 +310,7 @@ static void keep(struct bzs_reply *reply, const char *data, size_t size, void (*
 void bzs_reply_bulk_kept(struct bzs_reply *reply, const void *data, size_t size, void (*release)(void *owner),
                          void *owner) {
     bzs_reply_bulk_head(reply, size);
-    keep(reply, data, size, release, owner);
+    bzs_reply_keep(reply, data, size, release, owner);
     bzs_reply_raw(reply, "\r\n", 2);
 }
 
@@ -324,7 +323,7 @@ void bzs_reply_raw_kept(struct bzs_reply *reply, const char *data, size_t size, 
     }
     const char last = data[size - 1];
     bzs_reply_raw(reply, data, 1);
-    keep(reply, data + 1, size - 2, release, owner);
+    bzs_reply_keep(reply, data + 1, size - 2, release, owner);
     bzs_reply_raw(reply, &last, 1);
 }
 

@@ -124,7 +124,13 @@ void bzs_reply_push(struct bzs_reply *reply, size_t count);
 void bzs_reply_verbatim(struct bzs_reply *reply, const char *text, size_t size);
 /** Appends bytes that are RESP already. */
 void bzs_reply_raw(struct bzs_reply *reply, const void *data, size_t size);
-/** Like bzs_reply_raw(), but the bytes stay where they are, as in bzs_reply_bulk_kept(). */
+/**
+ * Appends bytes without copying them. `release` is called with `owner` after they have been sent or dropped,
+ * or at once if memory runs out. The caller must append copied bytes before and after them (reply_values.h).
+ */
+void bzs_reply_keep(struct bzs_reply *reply, const char *data, size_t size, void (*release)(void *owner),
+                    void *owner);
+/** Like bzs_reply_keep(), but copies the first and the last byte, so the caller need not append any. */
 void bzs_reply_raw_kept(struct bzs_reply *reply, const char *data, size_t size, void (*release)(void *owner),
                         void *owner);
 /** Appends the replies that were gathered in another writer, whose failure goes along, and releases that one:

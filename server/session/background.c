@@ -113,32 +113,23 @@ static void destroy_when_sent(void *background) {
     bzs_background_destroy(background);
 }
 
-/** Appends bytes to a reply without copying them. Returns false if memory runs out. */
-static bool lend(struct bzs_reply *reply, struct bzs_slice bytes, void (*when_sent)(void *), void *owner) {
-    struct bzs_reply_value value = {bzs_reply_stream_end(reply), bytes.data, bytes.size, 0, when_sent, owner};
-    reply->failed = reply->failed || !bzs_reply_values_add(&reply->values, &value);
-    return !reply->failed;
-}
-
 /**
  * Appends the reply of a background command without copying it. Only its first and last byte are copied,
  * because borrowed bytes must lie between bytes of the buffer. The command is destroyed when its last
  * borrowed bytes have been sent.
  */
-static bool lend_reply(struct bzs_background *background, struct bzs_reply *reply) {
+static void lend_reply(struct bzs_background *background, struct bzs_reply *reply) {
     const struct bzs_reply *answer = &background->reply;
     size_t at = 1;
     bzs_reply_raw(reply, answer->data, at);
     for (size_t i = 0; answer->values != NULL && i < answer->values->end; i++) {
         const struct bzs_reply_value *value = &answer->values->list[i];
-        lend(reply, (struct bzs_slice){answer->data + at, (size_t)value->offset - at}, keep_bytes, NULL);
-        lend(reply, (struct bzs_slice){value->data, value->size}, keep_bytes, NULL);
+        bzs_reply_keep(reply, answer->data + at, (size_t)value->offset - at, keep_bytes, NULL);
+        bzs_reply_keep(reply, value->data, value->size, keep_bytes, NULL);
         at = (size_t)value->offset;
     }
-    struct bzs_slice rest = {answer->data + at, answer->size - 1 - at};
-    bool is_lent = lend(reply, rest, destroy_when_sent, background);
+    bzs_reply_keep(reply, answer->data + at, answer->size - 1 - at, destroy_when_sent, background);
     bzs_reply_raw(reply, "\n", 1);
-    return is_lent;
 }
 
 void bzs_background_send_part(struct bzs_background *background, struct bzs_background_part *part) {
@@ -170,9 +161,11 @@ void bzs_background_append_reply(struct bzs_background *background, struct bzs_r
     const struct bzs_reply *answer = &background->reply;
     reply->failed |= answer->failed;
     reply->errors += answer->errors;
-    if (answer->values == NULL && answer->size < BZS_BACKGROUND_LARGE_SIZE)
-        bzs_reply_raw(reply, answer->data, answer->size);
-    else if (!reply->failed && lend_reply(background, reply))
+    if (!reply->failed && (answer->values != NULL || answer->size >= BZS_BACKGROUND_LARGE_SIZE)) {
+        lend_reply(background, reply);
         return;
+    }
+    if (!reply->failed)
+        bzs_reply_raw(reply, answer->data, answer->size);
     bzs_background_destroy(background);
 }
