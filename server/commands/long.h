@@ -16,8 +16,8 @@ enum { BZS_LONG_ELEMENTS = 4096 };
 
 /**
  * The weight of some elements is their number, or their size in units of ::BZS_WEIGHT_BYTES if that is more.
- * A call is also long if its elements weigh ::BZS_LONG_ELEMENTS, which is 32 MiB. A smaller reply takes half
- * the CPU time in the worker, because the worker reuses its buffers (see ::BZS_SPARE_BYTES_MAX).
+ * A call is also long if its elements weigh ::BZS_LONG_ELEMENTS, which is 32 MiB. A smaller reply only has
+ * to be copied, which does not delay the worker's other clients for long.
  */
 enum { BZS_WEIGHT_BYTES = 8192 };
 
