@@ -89,7 +89,9 @@ static size_t find_used(size_t begin, size_t end) {
 /** Creates or resizes the buffer at `unit`, or frees it if `size` is 0. */
 static void set_size(size_t unit, size_t size) {
     memset(&heap.states[unit], FRESH, units_for(heap.sizes[unit]));
-    ASAN_POISON_MEMORY_REGION(address_of(unit), heap.sizes[unit]);
+    if (size < heap.sizes[unit]) {
+        ASAN_POISON_MEMORY_REGION(address_of(unit) + size, heap.sizes[unit] - size);
+    }
     heap.sizes[unit] = (uint32_t)size;
     memset(&heap.states[unit], USED, units_for(size));
     ASAN_UNPOISON_MEMORY_REGION(address_of(unit), size);
@@ -257,6 +259,16 @@ void *bzs_buffer_alloc(size_t size) {
 void *bzs_buffer_resize(void *buffer, size_t kept_size, size_t size) {
     assert(kept_size <= size);
     return resize(buffer, kept_size, size, UNIT_COUNT);
+}
+
+void bzs_buffer_truncate(void *buffer, size_t size) {
+    const size_t unit = unit_of(buffer);
+    if (unit >= UNIT_COUNT)
+        return; /* realloc() could move the block. */
+    lock();
+    assert(size > 0 && size <= heap.sizes[unit]);
+    set_size(unit, size);
+    unlock();
 }
 
 /* ---- The environment of a database ---- */

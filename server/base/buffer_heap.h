@@ -62,6 +62,13 @@ extern const blitzdb_env bzs_buffer_heap_env;
  */
 [[nodiscard]] void *bzs_buffer_resize(void *buffer, size_t kept_size, size_t size);
 
+/**
+ * Tells the heap that only the first `size` bytes of a buffer are needed. `size` is not 0. The buffer does
+ * not move, and other threads may read these bytes meanwhile. A buffer that came from malloc() keeps its
+ * size.
+ */
+void bzs_buffer_truncate(void *buffer, size_t size);
+
 /** Frees a buffer, which may be NULL. A buffer must never be passed to free() or realloc(). */
 void bzs_buffer_free(void *buffer);
 

@@ -2,6 +2,7 @@
  * @file
  * @brief Parses the input of a connection and runs its commands.
  */
+#include "base/buffer_heap.h"
 #include "net/connection.h"
 #include "net/tunnel_follower.h"
 #include "session/background.h"
@@ -26,9 +27,13 @@ enum { UNAUTHENTICATED_INPUT_MAX = 16 * 1024 + 256 };
  */
 enum { DIRECT_MIN = 16 * 1024, DIRECT_MAX = 256 * 1024 };
 
-/** Returns true if the connection has reached the limits of this iteration, or is paused. */
+/**
+ * Returns true if the connection has reached the limits of this iteration, is paused, or must first give its
+ * input buffer to its transaction.
+ */
 static bool must_yield(const struct bzs_connection *connection, unsigned commands) {
     return commands >= ITERATION_COMMANDS_MAX || bzs_connection_is_paused(connection) ||
+           bzs_multi_wants_input(connection->session.multi) ||
            bzs_reply_stream_end(&connection->reply) - connection->iteration_begin > ITERATION_OUTPUT_MAX;
 }
 
@@ -181,15 +186,15 @@ static void keep_input(struct bzs_connection *connection, const char *data, size
 }
 
 /**
- * Gives the input buffer to the background command whose arguments are in it. The connection continues with a
- * copy of the remaining bytes.
+ * Takes the input buffer from the connection and returns it. The caller must free it. The connection
+ * continues with a copy of the bytes after the first `used` ones.
  */
-static void transfer_input(struct bzs_connection *connection, size_t used) {
+static char *detach_input(struct bzs_connection *connection, size_t used) {
     struct bzs_input given = connection->input;
-    connection->session.background->input = given.data;
-    connection->session.background->wants_input = false;
     connection->input = (struct bzs_input){0};
     keep_input(connection, given.data + given.begin + used, bzs_input_size(&given) - used);
+    bzs_buffer_truncate(given.data, given.begin + used);
+    return given.data;
 }
 
 /** Runs the commands in the connection's input buffer. */
@@ -197,12 +202,17 @@ static void run_buffered(struct bzs_connection *connection, struct bzs_resp_batc
     struct bzs_input *input = &connection->input;
     struct bzs_session *session = &connection->session;
     session->worker->input_size = bzs_input_size(input);
+    session->worker->input_begin = input->begin;
     size_t used = run_commands(connection, batch, input->data + input->begin, bzs_input_size(input));
     session->worker->input_size = 0;
-    if (session->background != NULL && session->background->wants_input)
-        transfer_input(connection, used);
-    else if (used > 0) /* An incomplete command keeps the space that was reserved for it. */
+    if (session->background != NULL && session->background->wants_input) {
+        session->background->input = detach_input(connection, used);
+        session->background->wants_input = false;
+    } else if (bzs_multi_wants_input(session->multi)) {
+        bzs_multi_take_input(session->multi, detach_input(connection, used));
+    } else if (used > 0) { /* An incomplete command keeps the space that was reserved for it. */
         bzs_input_consume(input, used);
+    }
 }
 
 /**

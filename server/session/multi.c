@@ -1,5 +1,6 @@
 #include "session/multi.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -30,6 +31,8 @@ static void unwatch(struct bzs_multi *multi) {
 static void deinit_queued(struct bzs_queued *queued) {
     bzs_command_wipe(queued->command, queued->argv, queued->argc);
     bzs_large_value_destroy(queued->large_value);
+    if (queued->input != NULL)
+        bzs_buffer_free(queued->input);
 }
 
 void bzs_queued_destroy(struct bzs_queued *queued) {
@@ -126,27 +129,56 @@ struct bzs_queued *bzs_queued_create(const struct bzs_command *command, const st
     return queued;
 }
 
-bool bzs_multi_add(struct bzs_multi *multi, const struct bzs_command *command, const struct bzs_slice *argv,
-                   size_t argc, struct bzs_large_value **large_value) {
+/** Makes room for another command in the queue and returns a block for it, or NULL if memory ran out. */
+static struct bzs_queued *reserve_command(struct bzs_multi *multi, size_t size) {
     struct bzs_queued **commands =
         bzs_grow(multi->commands, multi->command_count, &multi->command_capacity, sizeof(*commands));
     if (commands == NULL)
-        return false;
+        return NULL;
     multi->commands = commands;
-    const size_t size = size_of_copy(argv, argc, *large_value);
-    struct bzs_queued *queued = bzs_arena_alloc_bytes(&multi->arena, size);
-    if (queued == NULL)
-        return false;
-    copy_command(queued, command, argv, argc, *large_value);
-    *large_value = NULL;
+    return bzs_arena_alloc_bytes(&multi->arena, size);
+}
+
+/** Appends the command from reserve_command(), and counts `size` bytes for it. */
+static void append_command(struct bzs_multi *multi, struct bzs_queued *queued, size_t size) {
+    const struct bzs_command *command = queued->command;
     multi->commands[multi->command_count++] = queued;
-    multi->memory_bytes += size + bzs_large_value_received(queued->large_value) + sizeof(struct bzs_queued *);
+    multi->memory_bytes += size + sizeof(struct bzs_queued *);
     multi->flags |= command->flags;
     multi->may_write |= bzs_command_may_write(command);
     /* Only PFCOUNT has this flag and this trait, and it caches an estimate only if it has one key. */
     multi->may_cache |=
-        argc == 2 && (command->flags & BZS_READONLY) != 0 && (command->traits & BZS_PUBLISHES) != 0;
+        queued->argc == 2 && (command->flags & BZS_READONLY) != 0 && (command->traits & BZS_PUBLISHES) != 0;
     multi->runs_once |= (command->flags & BZS_NOSCRIPT) != 0 && (command->traits & BZS_RUNS_SCRIPT) == 0;
     multi->traits |= command->traits;
+}
+
+bool bzs_multi_add(struct bzs_multi *multi, const struct bzs_command *command, const struct bzs_slice *argv,
+                   size_t argc, struct bzs_large_value **large_value) {
+    const size_t size = size_of_copy(argv, argc, *large_value);
+    struct bzs_queued *queued = reserve_command(multi, size);
+    if (queued == NULL)
+        return false;
+    copy_command(queued, command, argv, argc, *large_value);
+    *large_value = NULL;
+    append_command(multi, queued, size + bzs_large_value_received(queued->large_value));
     return true;
+}
+
+bool bzs_multi_add_borrowed(struct bzs_multi *multi, const struct bzs_command *command,
+                            const struct bzs_slice *argv, size_t argc) {
+    struct bzs_queued *queued = reserve_command(multi, sizeof(*queued) + argc * sizeof(*argv));
+    if (queued == NULL)
+        return false;
+    *queued = (struct bzs_queued){.command = command, .argc = argc};
+    memcpy(queued->argv, argv, argc * sizeof(*argv));
+    append_command(multi, queued, size_of_copy(argv, argc, NULL));
+    multi->wants_input = true;
+    return true;
+}
+
+void bzs_multi_take_input(struct bzs_multi *multi, char *input) {
+    assert(multi->wants_input);
+    multi->commands[multi->command_count - 1]->input = input;
+    multi->wants_input = false;
 }

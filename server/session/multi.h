@@ -41,11 +41,12 @@ struct bzs_timeout {
 
 /**
  * A copy of a command that runs later. The bytes of its arguments follow `argv` in the same block, except for
- * those in `large_value`.
+ * those in `large_value` or `input`.
  */
 struct bzs_queued {
     const struct bzs_command *command;
     struct bzs_large_value *large_value;
+    char *input; /**< The former input buffer of the connection, which holds all arguments, or NULL. */
     struct bzs_timeout timeout; /**< It is zeroed unless the command has already been blocked. */
     size_t argc;
     struct bzs_slice argv[];
@@ -73,6 +74,7 @@ struct bzs_multi {
     bool may_write;           /**< some command may write */
     bool may_cache;           /**< There is a PFCOUNT of one key, which may store its estimate there. */
     bool runs_once;           /**< some command cannot be rolled back and repeated */
+    bool wants_input;         /**< The last command is waiting for bzs_multi_take_input(). */
     blitzdb_section *section; /**< set while EXEC runs, except in a script execution */
     struct bzs_queued **commands;
     size_t command_count, command_capacity;
@@ -98,6 +100,22 @@ static inline bool bzs_multi_is_open(const struct bzs_multi *multi) {
  */
 bool bzs_multi_add(struct bzs_multi *multi, const struct bzs_command *command, const struct bzs_slice *argv,
                    size_t argc, struct bzs_large_value **large_value);
+
+/**
+ * Works like bzs_multi_add(), but leaves the arguments in the connection's input buffer. On success, the
+ * connection must call bzs_multi_take_input() before it runs another command. The command counts in
+ * `memory_bytes` with the size of a copy.
+ */
+bool bzs_multi_add_borrowed(struct bzs_multi *multi, const struct bzs_command *command,
+                            const struct bzs_slice *argv, size_t argc);
+
+/** Returns true if the connection must call bzs_multi_take_input(). `multi` may be NULL. */
+static inline bool bzs_multi_wants_input(const struct bzs_multi *multi) {
+    return multi != NULL && multi->wants_input;
+}
+
+/** Takes over the buffer (buffer_heap.h) that holds the arguments of the last command. */
+void bzs_multi_take_input(struct bzs_multi *multi, char *input);
 
 /** A key to be watched. */
 struct bzs_multi_key {

@@ -8,6 +8,9 @@
 #include "session/shared/shared.h"
 #include "session/status.h"
 
+/* Arguments that are smaller in total are copied while they are still in the processor's cache. */
+enum { BORROWED_SIZE_MIN = 1024 * 1024 };
+
 struct bzs_multi *bzs_transaction_of(struct bzs_session *session) {
     if (session->multi == NULL)
         session->multi = calloc(1, sizeof(*session->multi));
@@ -47,6 +50,27 @@ bool bzs_transaction_watch(struct bzs_session *session, struct bzs_slice name) {
     return is_watched;
 }
 
+/**
+ * Returns true if the queue should take over the connection's input buffer instead of copying the arguments.
+ * They must fill seven eighths of it, because the queue also keeps their headers and the earlier commands.
+ * Private arguments are always copied, because they are wiped from the input when the call returns.
+ */
+static bool should_take_input(const struct bzs_call *call) {
+    const struct bzs_worker *worker = call->session->worker;
+    if (worker->input_size < BORROWED_SIZE_MIN || (call->command->traits & BZS_PRIVATE) != 0)
+        return false;
+    size_t size = 0;
+    for (size_t i = 0; i < call->argc; i++)
+        size += call->argv[i].size;
+    return size >= BORROWED_SIZE_MIN && size >= (worker->input_begin + worker->input_size) / 8 * 7;
+}
+
+static bool add_to_queue(struct bzs_multi *multi, const struct bzs_call *call) {
+    if (should_take_input(call))
+        return bzs_multi_add_borrowed(multi, call->command, call->argv, call->argc);
+    return bzs_multi_add(multi, call->command, call->argv, call->argc, &call->session->worker->large_value);
+}
+
 bool bzs_transaction_queue(struct bzs_call *call) {
     struct bzs_multi *multi = call->session->multi;
     if (!bzs_multi_is_open(multi))
@@ -58,8 +82,7 @@ bool bzs_transaction_queue(struct bzs_call *call) {
     if ((call->command->traits & BZS_NOT_QUEUED) != 0)
         return false;
     /* A spoiled queue never runs. */
-    if (!multi->spoiled &&
-        !bzs_multi_add(multi, call->command, call->argv, call->argc, &call->session->worker->large_value))
+    if (!multi->spoiled && !add_to_queue(multi, call))
         bzs_reply_error(call->reply, "OOM the system has no memory left for this command");
     else
         bzs_reply_simple(call->reply, "QUEUED");

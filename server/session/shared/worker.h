@@ -112,8 +112,9 @@ struct bzs_worker {
     uint64_t replay_clamps;       /**< the expiry times that the replay has lowered to the limit */
     struct bzs_link waiting;      /**< the suspended sessions that have no other queue (net/suspended.h) */
     int64_t wait_until_ms;        /**< No wait, other than for keys, times out before this time. */
-    /** The size of the current input buffer if a background command may take it over, or 0. */
+    /** The size of the current input buffer if a command that runs later may take it over, or 0. */
     size_t input_size;
+    size_t input_begin; /**< That buffer has this many more bytes at its start, which have been consumed. */
     /** The large arguments of the running command, which a transaction may take over, or NULL. */
     struct bzs_large_value *large_value;
     bool has_wakeups;                       /**< Other workers must be woken at the end of this iteration. */

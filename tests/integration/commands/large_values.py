@@ -191,6 +191,19 @@ def a_transaction_takes_buffers_for_smaller_values(client, observer):
     expect(client.ask("EXEC") == [b"OK", len(value) + 1, value + b"!"] * len(cuts), "the values are intact")
 
 
+def a_transaction_keeps_commands_with_many_values(client, observer):
+    """Such a command takes over the input buffer, which may hold a part of the next command by then."""
+    lists = [[VALUE[start:start + 1000] for start in range(count, 2 * count)] for count in (1100, 1500, 5000, 40000)]
+    request = b"".join(encode("RPUSH", key, *elements) for key, elements in enumerate(lists))
+    lengths = [len(elements) for elements in lists]
+    for end, reply in ("DISCARD", b"OK"), ("EXEC", lengths):
+        client.connection.sendall(encode("MULTI") + request + encode(end) + encode("PING"))
+        expected = [b"OK", *[b"QUEUED"] * len(lists), reply, b"PONG"]
+        expect([client.read() for _ in expected] == expected, "the replies with %s" % end)
+    for key, elements in enumerate(lists):
+        expect(observer.ask("LRANGE", key, 0, -1) == elements, "list %d is intact" % key)
+
+
 def a_script_gets_whole_replies(client, observer):
     """A transaction with an administrative command runs its script without a rollback."""
     script = "return {redis.call('MGET', 'k')[1], redis.call('GETSET', 'k', ARGV[1])}"
@@ -276,10 +289,10 @@ def large_buffers_are_kept_for_a_while(client, observer):
 CASES = [every_command_stores_the_value, the_request_may_be_cut_anywhere, a_disconnection_frees_the_buffer,
          a_refusal_frees_the_buffer, a_delayed_command_keeps_its_value, mset_stores_several_values,
          the_input_limit_counts_all_values, a_transaction_takes_over_the_buffers,
-         a_transaction_takes_buffers_for_smaller_values, a_script_gets_whole_replies,
-         a_transaction_cannot_pin_more_than_the_reply_limit, an_unread_reply_holds_little_of_the_limit,
-         unread_replies_cannot_fill_a_small_limit, an_unread_reply_pins_its_values,
-         large_buffers_are_kept_for_a_while]
+         a_transaction_takes_buffers_for_smaller_values, a_transaction_keeps_commands_with_many_values,
+         a_script_gets_whole_replies, a_transaction_cannot_pin_more_than_the_reply_limit,
+         an_unread_reply_holds_little_of_the_limit, unread_replies_cannot_fill_a_small_limit,
+         an_unread_reply_pins_its_values, large_buffers_are_kept_for_a_while]
 
 
 def main():

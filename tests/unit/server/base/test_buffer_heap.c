@@ -89,6 +89,17 @@ Test(buffer_heap, a_buffer_is_resized_in_place_until_it_meets_another) {
     bzs_buffer_free(neighbor);
 }
 
+Test(buffer_heap, a_truncated_buffer_keeps_its_start_and_frees_the_rest) {
+    char *small = filled(100, 1), *large = filled(2 * MIB, 2);
+    bzs_buffer_truncate(small, 10);
+    bzs_buffer_truncate(large, MIB + 1);
+    char *next = filled(MIB, 3);
+    cr_assert(next == large + MIB + 64 * KIB && is_filled(large, MIB + 1, 2) && is_filled(small, 10, 1));
+    bzs_buffer_free(small);
+    bzs_buffer_free(large);
+    bzs_buffer_free(next);
+}
+
 /* These sizes take a buffer into the heap and out of it, at both limits and in both directions. */
 static const size_t crossing_sizes[] = {100, MIB, BZS_LARGE_BUFFER_MAX + 1, 2 * MIB, 3 * MIB + 1, 1000, 2000};
 

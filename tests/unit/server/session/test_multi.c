@@ -1,6 +1,8 @@
 /* EXEC replies with exactly one element for each command, and the next reply follows them. */
+#include "base/buffer_heap.h"
 #include "command_lines.h"
 #include "server_fixture.h"
+#include "session/multi.h"
 #include "whole_reply.h"
 
 static char answers[512 * 1024];
@@ -91,4 +93,67 @@ Test(multi, refuses_several_subscriptions_at_once) {
            "*1\r\n-ERR 'unsubscribe' takes one name at a time inside a transaction\r\n");
     expect((const char *const[]){"MULTI", "SUBSCRIBE a", "EXEC", NULL},
            "*1\r\n*3\r\n$9\r\nsubscribe\r\n$1\r\na\r\n:1\r\n");
+}
+
+enum { KIB = 1024, MIB = 1024 * KIB };
+
+/** Leaves a command in the client's input buffer, as if all but its final line break had arrived. */
+static void buffer_command(struct bzs_connection *client, const char *name, size_t argument_size) {
+    char text[KIB];
+    const int length =
+        snprintf(text, sizeof(text), "*2\r\n$%zu\r\n%s\r\n$%zu\r\n", strlen(name), name, argument_size);
+    cr_assert(bzs_input_append(&client->input, text, (size_t)length));
+    memset(text, 'x', KIB);
+    for (size_t i = 0; i < argument_size / KIB; i++)
+        cr_assert(bzs_input_append(&client->input, text, KIB));
+}
+
+static bool replies(struct bzs_connection *client, const char *text, const char *expected) {
+    const struct bzs_slice reply = ask(client, text);
+    return reply.size == strlen(expected) && memcmp(reply.data, expected, reply.size) == 0;
+}
+
+Test(multi, a_large_command_takes_over_the_input_buffer, .init = open_server, .fini = destroy_server) {
+    bzs_buffer_heap_start();
+    struct bzs_connection *client = connect_client();
+    run(client, "MULTI\r\n");
+    buffer_command(client, "EXISTS", MIB + KIB);
+    const char *input = client->input.data;
+    cr_assert(replies(client, "\r\nECHO a\r\nEXEC\r\nEC", "+QUEUED\r\n"));
+
+    const struct bzs_multi *multi = client->session.multi;
+    cr_assert(multi->commands[0]->input == input && multi->memory_bytes > MIB);
+    cr_assert_lt(bzs_buffer_heap_sizes().used_bytes, MIB + 128 * KIB, "the unused capacity is given up");
+    cr_assert(client->commands_left &&
+              replies(client, "HO b\r\n", "+QUEUED\r\n*2\r\n:0\r\n$1\r\na\r\n$1\r\nb\r\n"));
+    cr_assert_eq(bzs_buffer_heap_sizes().used_bytes, 0);
+    bzs_connection_destroy(client);
+}
+
+Test(multi, other_commands_are_copied, .init = open_server, .fini = destroy_server) {
+    struct bzs_connection *client = connect_client();
+    run(client, "MULTI\r\n");
+    buffer_command(client, "EXISTS", MIB - KIB);
+    run(client, "\r\n");
+    buffer_command(client, "AUTH", 2 * MIB); /* The password is wiped from the input. */
+    run(client, "\r\n");
+
+    /* Each of these two commands shares the buffer with the other. */
+    buffer_command(client, "EXISTS", MIB);
+    cr_assert(bzs_input_append(&client->input, "\r\n", 2));
+    buffer_command(client, "EXISTS", 2 * MIB);
+    run(client, "\r");
+    run(client, "\n");
+
+    /* The headers of these arguments take most of the buffer. */
+    run(client, "*120001\r\n$6\r\nEXISTS\r\n");
+    for (int i = 0; i < 120000; i++)
+        cr_assert(bzs_input_append(&client->input, "$9\r\nshort-key\r\n", 15));
+    run(client, "");
+
+    const struct bzs_multi *multi = client->session.multi;
+    cr_assert_eq(multi->command_count, 5);
+    for (size_t i = 0; i < multi->command_count; i++)
+        cr_assert_null(multi->commands[i]->input);
+    bzs_connection_destroy(client);
 }
