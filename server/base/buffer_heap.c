@@ -19,8 +19,8 @@
 #if __has_include(<sanitizer/asan_interface.h>)
 #include <sanitizer/asan_interface.h> /* Its macros do nothing in a build without the sanitizer. */
 #else
-#define ASAN_POISON_MEMORY_REGION(address, size)
-#define ASAN_UNPOISON_MEMORY_REGION(address, size)
+#define ASAN_POISON_MEMORY_REGION(address, size) ((void)0)
+#define ASAN_UNPOISON_MEMORY_REGION(address, size) ((void)0)
 #endif
 
 enum : size_t {
@@ -89,9 +89,8 @@ static size_t find_used(size_t begin, size_t end) {
 /** Creates or resizes the buffer at `unit`, or frees it if `size` is 0. */
 static void set_size(size_t unit, size_t size) {
     memset(&heap.states[unit], FRESH, units_for(heap.sizes[unit]));
-    if (size < heap.sizes[unit]) {
+    if (size < heap.sizes[unit])
         ASAN_POISON_MEMORY_REGION(address_of(unit) + size, heap.sizes[unit] - size);
-    }
     heap.sizes[unit] = (uint32_t)size;
     memset(&heap.states[unit], USED, units_for(size));
     ASAN_UNPOISON_MEMORY_REGION(address_of(unit), size);
