@@ -206,7 +206,7 @@ static void run_buffered(struct bzs_connection *connection, struct bzs_resp_batc
     size_t used = run_commands(connection, batch, input->data + input->begin, bzs_input_size(input));
     session->worker->input_size = 0;
     if (session->background != NULL && session->background->wants_input) {
-        session->background->input = detach_input(connection, used);
+        session->background->queued->input = detach_input(connection, used);
         session->background->wants_input = false;
     } else if (bzs_multi_wants_input(session->multi)) {
         bzs_multi_take_input(session->multi, detach_input(connection, used));

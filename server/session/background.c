@@ -83,15 +83,14 @@ static void release(struct bzs_job *job) {
     bzs_reply_deinit(&background->tally);
     bzs_queued_destroy(background->queued);
     bzs_user_release(background->caller);
-    bzs_buffer_free(background->input);
     free(background);
 }
 
 void bzs_background_destroy(struct bzs_background *background) {
     assert(background->client.entry_count == 0);
     struct bzs_server *server = background->worker->server;
-    bool is_large =
-        background->input != NULL || bzs_reply_pending(&background->reply) >= BZS_BACKGROUND_LARGE_SIZE;
+    bool is_large = background->queued->input != NULL ||
+                    bzs_reply_pending(&background->reply) >= BZS_BACKGROUND_LARGE_SIZE;
     background->job.run = release;
     if (!is_large || !bzs_job_pool_submit(&server->jobs, BZS_JOB_COMMAND, &background->job))
         release(&background->job);

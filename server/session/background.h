@@ -58,8 +58,7 @@ struct bzs_background {
     _Atomic(struct bzs_background_part *) parts; /**< The parts that await the worker, newest first. */
 
     /* Only the worker's thread uses these fields. */
-    bool wants_input; /**< The arguments point into the connection's input, which must be handed over. */
-    char *input;      /**< The connection's input buffer, once it has been handed over to this command. */
+    bool wants_input; /**< The arguments point into the connection's input, which `queued` must take over. */
     /** Tracking invalidations that must follow the reply, or else the client would cache a stale reply. */
     struct bzs_reply invalidations;
     bool invalidates_own_keys; /**< `invalidations` includes the keys on which the command is blocked. */

@@ -3,7 +3,7 @@
  * @brief The transaction of a session: the commands that MULTI queues and the keys that WATCH watches.
  *
  *     WATCH k ...   creates a watch of the library for each key
- *     MULTI         from here on, commands are checked, copied and answered with QUEUED
+ *     MULTI         from here on, commands are checked, queued and answered with QUEUED
  *     EXEC          runs them all in one section of the library (see blitzdb_section_begin()),
  *                   unless a watched key has changed
  *

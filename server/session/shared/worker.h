@@ -114,7 +114,7 @@ struct bzs_worker {
     int64_t wait_until_ms;        /**< No wait, other than for keys, times out before this time. */
     /** The size of the current input buffer if a command that runs later may take it over, or 0. */
     size_t input_size;
-    size_t input_begin; /**< That buffer has this many more bytes at its start, which have been consumed. */
+    size_t input_begin; /**< The number of consumed bytes that precede those `input_size` bytes. */
     /** The large arguments of the running command, which a transaction may take over, or NULL. */
     struct bzs_large_value *large_value;
     bool has_wakeups;                       /**< Other workers must be woken at the end of this iteration. */
