@@ -216,15 +216,19 @@ def case_large_commands(program, options):
     value = random.randbytes(8_000_000)
     (connection,) = scene.open(1)
 
-    def faults_of_echo():
-        before = page_faults(scene.server)
+    def echo():
         ask(connection, "ECHO", value, answer=b"$%d\r\n%s\r\n" % (len(value), value))
-        return page_faults(scene.server) - before
 
-    # The best round counts, because a busy machine may pause this test until the pages have been returned.
-    fewest = min(faults_of_echo() for _ in range(8))
+    def echo_reuses_pages():
+        before = page_faults(scene.server)
+        echo()
+        return page_faults(scene.server) - before < len(value) // resource.getpagesize() // 10
+
+    for _ in range(8):
+        echo()
     if scene.checks_memory:
-        expect(fewest < len(value) // resource.getpagesize() // 10, "each command has %d page faults" % fewest)
+        # The server keeps pages only for commands that follow each other quickly, which a busy machine can delay.
+        wait_until(echo_reuses_pages, "a repeated command reuses its pages")
         wait_until(lambda: memory(scene.server) - scene.memory < len(value), "the buffers are freed")
     scene.end()
 

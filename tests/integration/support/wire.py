@@ -50,7 +50,8 @@ def receive_rest(connection):
 def ask(connection, *words, answer):
     connection.sendall(encode(*words))
     got = receive(connection, len(answer))
-    expect(got == answer, "%r answered %r, not %r" % (words, got, answer))
+    if got != answer:  # Formatting the message for a large value takes much longer than the command.
+        raise AssertionError("%r answered %r, not %r" % (words, got, answer))
 
 
 class Failure(str):
