@@ -196,7 +196,8 @@ static blitzdb_status find_changed_blocks(struct bzd_buffer *patches, const uint
 static blitzdb_status stage_patches(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
                                     const struct bzd_buffer *patches) {
     const struct bzd_patch *list = (const void *)patches->data;
-    const struct bzd_savepoint before = bzd_txn_save(txn, txn_key);
+    struct bzd_savepoint before;
+    bzd_txn_save(txn, txn_key, &before);
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < patches->size / sizeof *list && status == BLITZDB_OK; i++)
         status = bzd_patch_stage(txn, txn_key, list[i]);

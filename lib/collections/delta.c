@@ -15,7 +15,8 @@ static blitzdb_status stage(const struct bzd_call *call, blitzdb *inside) {
                                     .collection = value.type->number};
     value.version = edit.version + 1;
 
-    const struct bzd_savepoint before = bzd_txn_save(txn, target);
+    struct bzd_savepoint before;
+    bzd_txn_save(txn, target, &before);
     blitzdb_status status = bzd_txn_expire_at(txn, target, 0);
     if (status == BLITZDB_OK)
         status = bzd_txn_put(txn, target, &value, &edit);

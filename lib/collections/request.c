@@ -158,7 +158,8 @@ static __attribute__((cold)) blitzdb_status stage_move(const struct bzd_request 
                                                        const struct bzd_request *put,
                                                        struct bzd_editing *taking, struct bzd_subject from,
                                                        struct bzd_txn_key *to) {
-    const struct bzd_savepoint before = bzd_txn_save(from.txn, from.txn_key);
+    struct bzd_savepoint before;
+    bzd_txn_save(from.txn, from.txn_key, &before);
     struct bzd_request first = *take;
     first.flags = from.txn_key == to;
     blitzdb_status status = run(&first, taking, from);

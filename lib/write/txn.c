@@ -346,11 +346,13 @@ static void revert_patches(const struct bzd_txn *txn, struct bzd_txn_key *txn_ke
     }
 }
 
-__attribute__((cold)) struct bzd_savepoint bzd_txn_save(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
+__attribute__((cold)) void bzd_txn_save(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
+                                        struct bzd_savepoint *saved_out) {
     txn->last_patched = NULL; /* A later patch must not extend a record from before the savepoint. */
-    const struct bzd_savepoint saved = {*txn_key, txn->records.size, txn->record_count};
+    saved_out->txn_key = *txn_key;
+    saved_out->records_size = txn->records.size;
+    saved_out->record_count = txn->record_count;
     txn_key->staged = 0;
-    return saved;
 }
 
 __attribute__((cold)) blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_txn_key *txn_key,

@@ -126,7 +126,7 @@ void bzd_txn_del(struct bzd_txn_key *txn_key);
 /**
  * Saves a key's staged state, so that later changes leave it intact. bzd_txn_keep_or_restore() must follow.
  */
-struct bzd_savepoint bzd_txn_save(struct bzd_txn *txn, struct bzd_txn_key *txn_key);
+void bzd_txn_save(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_savepoint *saved_out);
 /** Rolls the key and the records back to the savepoint unless `status` is OK. Returns `status`. */
 blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
                                        const struct bzd_savepoint *saved, blitzdb_status status);
