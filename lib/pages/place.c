@@ -177,29 +177,104 @@ __attribute__((cold)) bool bzd_place_at_due(struct bzd_place *place, const struc
     return true;
 }
 
-/** Returns the last child from `low` to `high` whose first item `is_before` a bound, or else `low`. */
-static inline unsigned search_children(const struct bzd_heap *heap, const struct bzd_node *node, unsigned low,
-                                       unsigned high, const struct bzd_bound *bound) {
-    while (low < high) {
-        unsigned middle = (low + high + 1) / 2;
-        if (bound->is_before(bound, bzd_tree_first(heap, bzd_node_refs(node)[middle])))
-            low = middle;
-        else
-            high = middle - 1;
+/* -- Searching an ordered tree ----------------------------------------------------------------------- */
+
+/** Returns an item of a page, or the first item of a node's child. */
+static inline struct bzd_slice item_of_block(const struct bzd_heap *heap, const void *block, unsigned index) {
+    if ((((const struct bzd_head *)block)->flags & BZD_IS_NODE) != 0)
+        return bzd_tree_first(heap, bzd_node_refs(block)[index]);
+    return bzd_cell_bytes(heap, bzd_page_body(block, index), bzd_page_sizes(block)[index]);
+}
+
+/** Prefetches the parts of a node's child that bzd_tree_first() usually reads. */
+static inline void prefetch_child(const struct bzd_heap *heap, const struct bzd_node *node, unsigned slot) {
+    const uint8_t *child = bzd_heap_at(heap, bzd_node_refs(node)[slot]);
+    bzd_prefetch(child);
+    if (node->head.size > 0) {
+        bzd_prefetch(child + sizeof *node + BZD_NODE_CHILDREN * sizeof *node->keys);
+    } else {
+        bzd_prefetch(child + BZD_PAGE_ITEMS / 2);
+        bzd_prefetch(child + BZD_PAGE_ITEMS);
     }
-    return low;
+}
+
+static inline void prefetch_item(struct bzd_slice item) {
+    const uint8_t *bytes = item.data;
+    bzd_prefetch(bytes);
+    bzd_prefetch(bytes + item.size / 2);
+    bzd_prefetch(bytes + item.size - 1);
+}
+
+/**
+ * Works like search_items() for a tree that is not in the cache. Each item is then several cache misses away,
+ * and a binary search would wait for all of them in sequence. This search divides its range into six parts
+ * instead, and loads the five items between them together.
+ */
+static __attribute__((noinline)) unsigned search_in_parts(const struct bzd_heap *heap, const void *block,
+                                                          unsigned begin, unsigned end,
+                                                          const struct bzd_bound *bound) {
+    enum { PARTS = 6 }; /* Two steps are then enough for a node, and three for a page. */
+    const bool is_node = (((const struct bzd_head *)block)->flags & BZD_IS_NODE) != 0;
+    while (begin < end) {
+        struct bzd_slice items[PARTS - 1];
+        const unsigned stride = (end - begin) / PARTS + 1;
+        unsigned low = 0, high = 0;
+        for (unsigned i = begin + stride - 1; is_node && i < end; i += stride)
+            prefetch_child(heap, block, i);
+        for (unsigned i = begin + stride - 1; i < end; i += stride) {
+            items[high] = item_of_block(heap, block, i);
+            prefetch_item(items[high++]);
+        }
+        while (low < high) {
+            const unsigned middle = (low + high) / 2;
+            if (bound->is_before(bound, items[middle]))
+                low = middle + 1;
+            else
+                high = middle;
+        }
+        begin += low * stride;
+        if (end > begin + stride - 1)
+            end = begin + stride - 1;
+    }
+    return begin;
+}
+
+/** Returns true for a tree that is large and is searched at random. The tree must not be empty. */
+static inline bool expects_cache_misses(const struct bzd_tree *tree) {
+    const struct bzd_node *root =
+        tree->shape->has_random_searches ? bzd_node_at(tree->home.heap, tree->root) : NULL;
+    return root != NULL && root->bytes >= BZD_UNCACHED_TREE_BYTES;
+}
+
+/**
+ * Returns the first index from `begin` in a page or a node whose item is not before a bound, or else `end`.
+ * The keys are ignored.
+ */
+static __attribute__((noinline)) unsigned search_items(const struct bzd_tree *tree, const void *block,
+                                                       unsigned begin, unsigned end,
+                                                       const struct bzd_bound *bound) {
+    if (expects_cache_misses(tree))
+        return search_in_parts(tree->home.heap, block, begin, end, bound);
+    while (begin < end) {
+        const unsigned middle = (begin + end) / 2;
+        if (bound->is_before(bound, item_of_block(tree->home.heap, block, middle)))
+            begin = middle + 1;
+        else
+            end = middle;
+    }
+    return begin;
 }
 
 /** Returns the last child whose first item is before a bound, or else the first child. */
-static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *node,
+static unsigned last_before(const struct bzd_tree *tree, const struct bzd_node *node,
                             const struct bzd_bound *bound) {
     unsigned low = bzd_node_last_below(node, bound->key);
     /* Reading one key too many is safe, because the references follow the keys. */
     if (node->keys[low + 1] != bound->key)
         return low;
-    const unsigned high =
-        bound->key < UINT64_MAX ? bzd_node_last_below(node, bound->key + 1) : node->head.count - 1u;
-    return search_children(heap, node, low, high, bound);
+    const unsigned end =
+        bound->key < UINT64_MAX ? bzd_node_last_below(node, bound->key + 1) + 1 : node->head.count;
+    return search_items(tree, node, low + 1, end, bound) - 1;
 }
 
 /** Returns the total size of the bodies of `count` items. `count` must be a power of two. */
@@ -246,7 +321,7 @@ static __attribute__((noinline)) void prefetch_blobs(const struct bzd_heap *heap
 static __attribute__((noinline)) void enter_page_of(struct bzd_place *place, const struct bzd_tree *tree,
                                                     const struct bzd_bound *bound) {
     for (struct bzd_node *node = enter_root(place, tree); node != NULL;)
-        node = enter_child(place, node, last_before(place->heap, node, bound));
+        node = enter_child(place, node, last_before(tree, node, bound));
 }
 
 bool bzd_place_at_blob(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
@@ -354,6 +429,13 @@ static inline void bisect(struct bzd_place *place, const struct bzd_tree *tree,
     place->body = body;
 }
 
+/** Returns true if the page that a place has entered has blobs, and all its items have the key of a bound. */
+static inline bool has_tied_blobs(const struct bzd_place *place, const struct bzd_tree *tree,
+                                  const struct bzd_bound *bound, uint64_t key_max) {
+    return bound->key == key_max && (place->page->head.flags & BZD_HAS_BLOBS) != 0 &&
+           tree->shape->key(place->heap, bzd_place_item(place)) == key_max;
+}
+
 bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
     enter_page_of(place, tree, bound);
     if (place->page == NULL)
@@ -365,7 +447,10 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
         return false;
     }
     bzd_page_prefetch(place->page);
-    if (place->depth == 0 || !tree->shape->has_random_searches || !interpolate(place, tree, bound, key_max))
+    if (has_tied_blobs(place, tree, bound, key_max))
+        go_to(place, search_items(tree, place->page, 0, count, bound));
+    else if (place->depth == 0 || !tree->shape->has_random_searches ||
+             !interpolate(place, tree, bound, key_max))
         bisect(place, tree, bound);
     return place->index < count || bzd_place_turn_page(place, false);
 }
@@ -375,16 +460,9 @@ __attribute__((cold)) uint64_t bzd_tree_count_before(const struct bzd_tree *tree
                                                      const struct bzd_bound *bound) {
     struct bzd_place place;
     for (struct bzd_node *node = enter_root(&place, tree); node != NULL;)
-        node = enter_child(&place, node, search_children(place.heap, node, 0, node->head.count - 1u, bound));
-    unsigned low = 0;
-    for (unsigned high = place.page != NULL ? place.page->head.count : 0; low < high;) {
-        go_to(&place, (low + high) / 2);
-        if (bound->is_before(bound, bzd_place_item(&place)))
-            low = place.index + 1;
-        else
-            high = place.index;
-    }
-    place.index = low;
+        node = enter_child(&place, node, search_items(tree, node, 1, node->head.count, bound) - 1);
+    if (place.page != NULL)
+        place.index = search_items(tree, place.page, 0, place.page->head.count, bound);
     return bzd_place_rank(&place);
 }
 

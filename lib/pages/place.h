@@ -22,6 +22,8 @@
 #include "pages/integer_item.h"
 
 enum { BZD_TREE_DEPTH_MAX = 12 };
+/** A tree with at least this much memory is unlikely to be in the processor's cache. */
+enum { BZD_UNCACHED_TREE_BYTES = 512 * 1024 };
 
 struct bzd_tree;
 
@@ -29,7 +31,8 @@ struct bzd_shape {
     bool is_hashed;
     bool starts_compact; /**< a new tree of this hashed shape is compact */
     /**
-     * Searches usually go to random items, so they use interpolation, or else prefetch the blobs of the page.
+     * Searches usually go to random items, so they use interpolation, or else prefetch the items that they
+     * may compare.
      */
     bool has_random_searches;
     uint64_t (*key)(const struct bzd_heap *heap, struct bzd_slice item); /**< NULL if items have no keys */
@@ -146,7 +149,7 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
  */
 bool bzd_place_at_blob(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound);
 
-/** Counts the items that `is_before` puts before a bound, by binary search. The keys are ignored. */
+/** Counts the items that `is_before` puts before a bound, in logarithmic time. The keys are ignored. */
 uint64_t bzd_tree_count_before(const struct bzd_tree *tree, const struct bzd_bound *bound);
 
 /**

@@ -28,10 +28,10 @@ void bzd_tree_descend(const struct bzd_tree *tree, struct bzd_descent *descents,
 
 bool bzd_tree_is_worth_prefetching(const struct bzd_tree *tree) {
     /* The bytes include blobs, which searches rarely read, so they are not enough to judge by. */
-    enum { ITEMS_MIN = 8 * 1024, BYTES_MIN = 512 * 1024 };
+    enum { ITEMS_MIN = 8 * 1024 };
     const struct bzd_node *root =
         tree->shape->is_hashed && tree->root != 0 ? bzd_node_at(tree->home.heap, tree->root) : NULL;
-    return root != NULL && root->items >= ITEMS_MIN && root->bytes >= BYTES_MIN;
+    return root != NULL && root->items >= ITEMS_MIN && root->bytes >= BZD_UNCACHED_TREE_BYTES;
 }
 
 static void prefetch_matches(const struct bzd_page *page, uint32_t hash) {

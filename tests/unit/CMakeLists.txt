@@ -95,6 +95,7 @@ blitzdb_add_unit_test(lib/collections/shared_pages -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/get_and_change -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/many_in_transaction -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/interpolation -Wl,--wrap=bzd_arena_alloc)
+blitzdb_add_unit_test(lib/collections/tied_scores -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/integer_set -Wl,--wrap=bzd_arena_alloc)
 blitzdb_add_unit_test(lib/collections/prefetch -Wl,--wrap=bzd_page_body,--wrap=bzd_page_prefetch
                       -Wl,--wrap=bzd_block_prefetch,--wrap=bzd_tree_prefetch_hashes,--wrap=bzd_tree_descend)
