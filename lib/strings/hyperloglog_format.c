@@ -87,8 +87,8 @@ void bzd_hll_init(struct bzd_hll *hll, size_t sparse_size_max) {
 static struct bzd_hll_position skip_runs(const uint8_t *bytes, size_t size, struct bzd_hll_position place,
                                          unsigned limit) {
     struct bzd_hll_position before = place;
-    while (place.at + 16 <= size) {
-        const struct bzd_hll_position next = bzd_hll_step(bytes, place);
+    for (size_t block = place.at; place.at + 17 <= size; block += 16) {
+        const struct bzd_hll_position next = bzd_hll_step(bytes, block, place);
         if (next.index > limit)
             break;
         before = place;

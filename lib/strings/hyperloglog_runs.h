@@ -39,8 +39,12 @@ bzd_hll_step_portably(const uint8_t *bytes, struct bzd_hll_position place) {
 }
 
 #if defined(__SSE2__)
-static inline unsigned bzd_hll_sum_of_bytes(__m128i bytes) {
-    const __m128i halves = _mm_sad_epu8(bytes, _mm_setzero_si128());
+/** Adds up the bytes in each half of a vector. */
+static inline __m128i bzd_hll_sums_of_halves(__m128i bytes) {
+    return _mm_sad_epu8(bytes, _mm_setzero_si128());
+}
+
+static inline unsigned bzd_hll_total(__m128i halves) {
     return (unsigned)(halves[0] + halves[1]);
 }
 
@@ -66,29 +70,36 @@ static inline unsigned bzd_hll_find_long_runs(unsigned candidates) {
 }
 
 /**
- * Skips the runs in the next 16 bytes, or in 15 bytes if the last byte begins a run and a long run is among
- * them. At least 16 bytes must follow the position; they need not be valid.
+ * Skips the runs that begin in the 16 bytes at offset `block`. The position is at the first of these bytes,
+ * or at the second if the first ends a long run. At least 17 bytes must follow it; they need not be valid.
+ *
+ * The caller advances `block` by 16 for each step, so the loads do not wait for the result of the last step.
  */
-static inline struct bzd_hll_position bzd_hll_step(const uint8_t *bytes, struct bzd_hll_position place) {
-    const __m128i runs = _mm_loadu_si128((const void *)(bytes + place.at)), low_six = _mm_set1_epi8(63);
+static inline struct bzd_hll_position bzd_hll_step(const uint8_t *bytes, size_t block,
+                                                   struct bzd_hll_position place) {
+    const __m128i runs = _mm_loadu_si128((const void *)(bytes + block)), low_six = _mm_set1_epi8(63);
+    const __m128i next_bytes = _mm_loadu_si128((const void *)(bytes + block + 1));
     const __m128i length_masks = low_six ^ (_mm_cmplt_epi8(runs, _mm_setzero_si128()) & _mm_set1_epi8(60));
-    const unsigned candidates = (unsigned)_mm_movemask_epi8(_mm_cmpgt_epi8(runs, low_six));
-    if (candidates == 0)
-        return (struct bzd_hll_position){place.at + 16,
-                                         place.index + 16 + bzd_hll_sum_of_bytes(runs & length_masks)};
-    /* The last byte is taken only if it ends a long run. */
-    const unsigned long_runs = bzd_hll_find_long_runs(candidates) & 0x7FFF, size = 15 + (long_runs >> 14);
-    const __m128i firsts = bzd_hll_bytes_of_bits(long_runs), seconds = _mm_slli_si128(firsts, 1);
-    const __m128i low_masks =
-        _mm_andnot_si128(firsts, length_masks & bzd_hll_bytes_of_bits(0x7FFF)) | seconds;
-    /* Each run stores its length minus 1. */
-    const unsigned run_count = size - bzd_hll_sum_of_bytes(firsts & _mm_set1_epi8(1));
-    return (struct bzd_hll_position){place.at + size,
-                                     place.index + run_count + bzd_hll_sum_of_bytes(runs & low_masks) +
-                                         256 * bzd_hll_sum_of_bytes(runs & firsts & low_six)};
+    const unsigned is_continued = (unsigned)(place.at - block);
+    const unsigned candidates = (unsigned)_mm_movemask_epi8(_mm_cmpgt_epi8(runs, low_six)) & ~is_continued;
+    if ((candidates | is_continued) == 0)
+        return (struct bzd_hll_position){
+            block + 16, place.index + 16 + bzd_hll_total(bzd_hll_sums_of_halves(runs & length_masks))};
+    const unsigned long_runs = bzd_hll_find_long_runs(candidates);
+    const __m128i firsts = bzd_hll_bytes_of_bits(long_runs);
+    const __m128i seconds = _mm_slli_si128(firsts, 1) | _mm_cvtsi32_si128((int)is_continued * 0xFF);
+    /* Each run stores its length minus 1. A long run has the lower byte of that number in its second byte. */
+    const __m128i short_lengths = _mm_add_epi8(runs & length_masks & ~firsts, _mm_set1_epi8(1)) & ~seconds;
+    const __m128i halves = bzd_hll_sums_of_halves(short_lengths) +
+                           bzd_hll_sums_of_halves(next_bytes & firsts) +
+                           (bzd_hll_sums_of_halves(runs & firsts & low_six) << 8);
+    return (struct bzd_hll_position){block + 16 + (long_runs >> 15), place.index + bzd_hll_total(halves)};
 }
 #else
-#define bzd_hll_step bzd_hll_step_portably
+static inline struct bzd_hll_position bzd_hll_step(const uint8_t *bytes, [[maybe_unused]] size_t block,
+                                                   struct bzd_hll_position place) {
+    return bzd_hll_step_portably(bytes, place);
+}
 #endif
 
 #endif

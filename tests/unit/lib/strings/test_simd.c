@@ -141,28 +141,31 @@ Test(simd, estimate) {
 }
 
 /** Checks that a step has ended between two runs, and has counted the registers of the runs before. */
-static void check_step(const uint8_t *bytes, struct bzd_hll_position end) {
-    struct bzd_hll_position plain = {0, 0};
+static void check_step(const uint8_t *bytes, struct bzd_hll_position begin, struct bzd_hll_position end) {
+    struct bzd_hll_position plain = begin;
     do {
         const unsigned first = bytes[plain.at++];
         const bool is_long = first >> 6 == 1;
         plain.index += 1 + (is_long ? (first & 63) << 8 | bytes[plain.at++] : first & (first < 128 ? 63 : 3));
     } while (plain.at < end.at);
-    if (end.at != plain.at || end.index != plain.index || end.at > 16)
+    if (end.at != plain.at || end.index != plain.index || end.at > 17)
         cr_assert_fail("%u registers in %zu bytes, not %u in %zu", end.index, end.at, plain.index, plain.at);
 }
 
 /* Any byte may look like the first byte of a run of two bytes, so all patterns of such bytes are tried. */
 Test(simd, steps_over_sparse_runs) {
     for (unsigned pattern = 0; pattern < 1 << 16; pattern++) {
-        uint8_t bytes[16];
+        uint8_t bytes[17];
         fill(bytes, sizeof bytes, 0xFF);
         for (unsigned i = 0; i < sizeof bytes; i++)
             if ((pattern >> i & 1) != 0)
                 bytes[i] = (uint8_t)(0x40 | (bytes[i] & 63));
             else if (bytes[i] >> 6 == 1)
                 bytes[i] &= 63;
-        check_step(bytes, bzd_hll_step(bytes, (struct bzd_hll_position){0, 0}));
-        check_step(bytes, bzd_hll_step_portably(bytes, (struct bzd_hll_position){0, 0}));
+        /* A step begins at the second byte if the first one ends a run of the previous step. */
+        for (struct bzd_hll_position begin = {0, 5}; begin.at < 2; begin.at++) {
+            check_step(bytes, begin, bzd_hll_step(bytes, 0, begin));
+            check_step(bytes, begin, bzd_hll_step_portably(bytes, begin));
+        }
     }
 }
