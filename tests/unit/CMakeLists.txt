@@ -260,7 +260,7 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/commands/listing blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
     blitzdb_add_unit_test(server/session/session blitzdb_server_core)
     blitzdb_add_unit_test(server/session/accounting blitzdb_server_core)
-    blitzdb_add_unit_test(server/session/multi blitzdb_server_core)
+    blitzdb_add_unit_test(server/session/multi blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
     blitzdb_add_unit_test(server/session/login blitzdb_server_core)
     blitzdb_add_unit_test(server/session/modes blitzdb_server_core)
     blitzdb_add_unit_test(server/session/execution blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc

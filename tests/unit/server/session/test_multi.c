@@ -1,6 +1,7 @@
 /* EXEC replies with exactly one element for each command, and the next reply follows them. */
 #include "base/buffer_heap.h"
 #include "command_lines.h"
+#include "refuse_allocations.h"
 #include "server_fixture.h"
 #include "session/multi.h"
 #include "whole_reply.h"
@@ -128,6 +129,36 @@ Test(multi, a_large_command_takes_over_the_input_buffer, .init = open_server, .f
               replies(client, "HO b\r\n", "+QUEUED\r\n*2\r\n:0\r\n$1\r\na\r\n$1\r\nb\r\n"));
     cr_assert_eq(bzs_buffer_heap_sizes().used_bytes, 0);
     bzs_connection_destroy(client);
+}
+
+/** The outcomes of a transaction whose large command arrives while memory runs out. */
+enum outcome { DROPPED, REFUSED, COMMITTED };
+
+static enum outcome run_with_allocations(int allowed_count) {
+    struct bzs_connection *client = connect_client();
+    run(client, "MULTI\r\n");
+    buffer_command(client, "EXISTS", MIB + KIB);
+    allocations_left = allowed_count;
+    const bool is_queued = replies(client, "\r\nEX", "+QUEUED\r\n");
+    allocations_left = -1;
+
+    const enum outcome outcome = client->session.close_now ? DROPPED : is_queued ? COMMITTED : REFUSED;
+    if (outcome == COMMITTED)
+        cr_assert(replies(client, "EC\r\n", "*1\r\n:0\r\n"));
+    else if (outcome == REFUSED)
+        cr_assert(strncmp(ask(client, "EC\r\n").data, "-EXECABORT", 10) == 0);
+    bzs_connection_destroy(client);
+    return outcome;
+}
+
+Test(multi, the_input_buffer_is_freed_if_memory_runs_out, .init = open_server, .fini = destroy_server) {
+    bool has_occurred[COMMITTED + 1] = {};
+    bzs_buffer_heap_start();
+    for (int allowed_count = 0; !has_occurred[COMMITTED]; allowed_count++) {
+        has_occurred[run_with_allocations(allowed_count)] = true;
+        cr_assert_eq(bzs_buffer_heap_sizes().used_bytes, 0, "after %d allocations", allowed_count);
+    }
+    cr_assert(has_occurred[DROPPED] && has_occurred[REFUSED]);
 }
 
 Test(multi, other_commands_are_copied, .init = open_server, .fini = destroy_server) {
