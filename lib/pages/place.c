@@ -186,11 +186,15 @@ static inline struct bzd_slice item_of_block(const struct bzd_heap *heap, const 
     return bzd_cell_bytes(heap, bzd_page_body(block, index), bzd_page_sizes(block)[index]);
 }
 
-/** Prefetches the parts of a node's child that bzd_tree_first() usually reads. */
+/**
+ * Prefetches the parts of a node's child that bzd_tree_first() usually reads. Besides the head, that is the
+ * first reference of a node, or the first item of a page, which follows the sizes of 64 to 128 items.
+ */
 static inline void prefetch_child(const struct bzd_heap *heap, const struct bzd_node *node, unsigned slot) {
     const uint8_t *child = bzd_heap_at(heap, bzd_node_refs(node)[slot]);
+    const bool is_node = node->head.size > 0;
     bzd_prefetch(child);
-    if (node->head.size > 0) {
+    if (is_node) {
         bzd_prefetch(child + sizeof *node + BZD_NODE_CHILDREN * sizeof *node->keys);
     } else {
         bzd_prefetch(child + BZD_PAGE_ITEMS / 2);

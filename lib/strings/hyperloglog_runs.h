@@ -71,7 +71,8 @@ static inline unsigned bzd_hll_find_long_runs(unsigned candidates) {
 
 /**
  * Skips the runs that begin in the 16 bytes at offset `block`. The position is at the first of these bytes,
- * or at the second if the first ends a long run. At least 17 bytes must follow it; they need not be valid.
+ * or at the second if the first ends a long run. The step reads 17 bytes from `block`, which need not be
+ * valid runs.
  *
  * The caller advances `block` by 16 for each step, so the loads do not wait for the result of the last step.
  */

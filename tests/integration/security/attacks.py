@@ -224,7 +224,7 @@ def case_large_commands(program, options):
         echo()
         return page_faults(scene.server) - before < len(value) // resource.getpagesize() // 10
 
-    for _ in range(8):
+    for _ in range(8):  # These commands let a sanitizer check the reuse, although it cannot be measured there.
         echo()
     if scene.checks_memory:
         # The server keeps pages only for commands that follow each other quickly, which a busy machine can delay.
