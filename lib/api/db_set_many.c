@@ -53,6 +53,7 @@ static blitzdb_status commit(const struct bzd_call *call, blitzdb *db, const str
                                               bzd_striped_work_of_set((const void *)call->arguments.data));
     if (status != BLITZDB_OK)
         return status;
+    txn.borrows_values = true;
     blitzdb inside;
     const struct bzd_scope scope = {.txn = &txn, .keys = keys};
     if (!txn.published)

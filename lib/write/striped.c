@@ -133,6 +133,16 @@ static void prefetch_for_insert(const struct bzd_txn_key *key) {
     bzd_prefetch_for_write(&partition->noted);
 }
 
+/**
+ * Returns true if the transaction may write over the key's entry, provided that the value fits. An overwrite
+ * updates no index, and only a striped transaction can change the expiry with it.
+ */
+static bool may_overwrite(const struct bzd_txn *txn, const struct bzd_txn_key *key, int64_t expire_at_ms) {
+    return key->present && key->change == BZD_CHANGE_NONE &&
+           (txn->is_striped || (txn->borrows_values && expire_at_ms == key->now.expire_at_ms &&
+                                !bzd_txn_key_is_guarded(key, BLITZDB_TYPE_STRING)));
+}
+
 blitzdb_status bzd_striped_set(struct bzd_txn *txn, struct bzd_txn_key *key, struct bzd_slice value,
                                const blitzdb_set_options *options) {
     int64_t expire_at_ms;
@@ -141,7 +151,7 @@ blitzdb_status bzd_striped_set(struct bzd_txn *txn, struct bzd_txn_key *key, str
         return status;
     if (key->old_ref == 0)
         prefetch_for_insert(key);
-    if (!txn->is_striped || !key->present || key->change != BZD_CHANGE_NONE ||
+    if (!may_overwrite(txn, key, expire_at_ms) ||
         !bzd_entry_fits_in_place(&key->now, value.size, expire_at_ms) ||
         (expire_at_ms != 0 && expire_at_ms <= bzd_txn_now_ms(txn)))
         return bzd_txn_set(txn, key, value, expire_at_ms);

@@ -48,8 +48,8 @@ blitzdb_status bzd_striped_begin(struct bzd_txn *txn, const blitzdb *db, const s
                                  size_t growth, enum bzd_striped_work work);
 
 /**
- * Works like bzd_change_set() for a value that stays valid until the transaction ends. A value of the old
- * size therefore needs no new entry.
+ * Works like bzd_change_set(). If the transaction is striped or has `borrows_values`, the value must stay
+ * valid until the transaction ends, because the commit may copy it into the existing entry.
  */
 blitzdb_status bzd_striped_set(struct bzd_txn *txn, struct bzd_txn_key *key, struct bzd_slice value,
                                const blitzdb_set_options *options);

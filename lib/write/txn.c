@@ -148,7 +148,7 @@ blitzdb_status bzd_txn_init(struct bzd_txn *txn, const blitzdb *db, struct bzd_t
     txn->published = false;
     txn->is_striped = false;
     txn->may_grow = true;
-    txn->accepts_compressed = txn->borrows_record = false;
+    txn->accepts_compressed = txn->borrows_record = txn->borrows_values = false;
     txn->last_patched = NULL;
     txn->has_undo = false;
     txn->now_ms = 0;

@@ -48,6 +48,11 @@ struct bzd_txn {
      * in `only_record` instead of `records`, which saves a copy. It is false unless the caller sets it.
      */
     bool borrows_record;
+    /**
+     * The caller promises to change keys only through bzd_striped_set(), and to keep those values valid until
+     * the transaction ends. It is false unless the caller sets it.
+     */
+    bool borrows_values;
     struct bzd_buffer records; /**< the encoded records of collections and patches */
     uint32_t record_count;
     uint32_t format; /**< the file format that these records need */

@@ -192,6 +192,7 @@ blitzdb_add_unit_test(lib/write/txn_events)
 blitzdb_add_unit_test(lib/write/direct_write)
 blitzdb_add_unit_test(lib/write/prepare_region -Wl,--wrap=bzd_spin_mutex_wait)
 blitzdb_add_unit_test(lib/write/striped)
+blitzdb_add_unit_test(lib/write/set_many_in_place)
 blitzdb_add_unit_test(lib/write/expire)
 blitzdb_add_unit_test(lib/write/assignment)
 
