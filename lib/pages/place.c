@@ -192,9 +192,9 @@ static inline struct bzd_slice item_of_block(const struct bzd_heap *heap, const 
  */
 static inline void prefetch_child(const struct bzd_heap *heap, const struct bzd_node *node, unsigned slot) {
     const uint8_t *child = bzd_heap_at(heap, bzd_node_refs(node)[slot]);
-    const bool is_node = node->head.size > 0;
+    const bool child_is_node = node->head.size > 0;
     bzd_prefetch(child);
-    if (is_node) {
+    if (child_is_node) {
         bzd_prefetch(child + sizeof *node + BZD_NODE_CHILDREN * sizeof *node->keys);
     } else {
         bzd_prefetch(child + BZD_PAGE_ITEMS / 2);
@@ -244,7 +244,7 @@ static __attribute__((noinline)) unsigned search_in_parts(const struct bzd_heap 
 }
 
 /** Returns true for a tree that is large and is searched at random. The tree must not be empty. */
-static inline bool expects_cache_misses(const struct bzd_tree *tree) {
+static __attribute__((noinline)) bool expects_cache_misses(const struct bzd_tree *tree) {
     const struct bzd_node *root =
         tree->shape->has_random_searches ? bzd_node_at(tree->home.heap, tree->root) : NULL;
     return root != NULL && root->bytes >= BZD_UNCACHED_TREE_BYTES;
@@ -451,8 +451,8 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
         return false;
     }
     bzd_page_prefetch(place->page);
-    if (has_tied_blobs(place, tree, bound, key_max))
-        go_to(place, search_items(tree, place->page, 0, count, bound));
+    if (has_tied_blobs(place, tree, bound, key_max) && expects_cache_misses(tree))
+        go_to(place, search_in_parts(place->heap, place->page, 0, count, bound));
     else if (place->depth == 0 || !tree->shape->has_random_searches ||
              !interpolate(place, tree, bound, key_max))
         bisect(place, tree, bound);

@@ -44,6 +44,7 @@ static inline __m128i bzd_hll_sums_of_halves(__m128i bytes) {
     return _mm_sad_epu8(bytes, _mm_setzero_si128());
 }
 
+/** Adds the two 64-bit halves of a vector. */
 static inline unsigned bzd_hll_total(__m128i halves) {
     return (unsigned)(halves[0] + halves[1]);
 }
