@@ -13,6 +13,7 @@ target_sources(
             role_epoch.c
             durability.c
             delivery.c
+            hangup.c
             send.c
             receive.c
             sweep.c
@@ -22,6 +23,7 @@ target_sources(
             tunnel_leader.c
             tunnel_follower.c
             forwarding.c
+            event_wait.c
             loop.c
             iteration.c)
 

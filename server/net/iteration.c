@@ -2,7 +2,6 @@
  * @file
  * @brief The thread of an event loop, and the steps of one iteration.
  */
-#include <limits.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 
@@ -10,7 +9,9 @@
 #include "net/balance.h"
 #include "net/delivery.h"
 #include "net/durability.h"
+#include "net/event_wait.h"
 #include "net/forwarding.h"
+#include "net/hangup.h"
 #include "net/loop.h"
 #include "net/receive.h"
 #include "net/role_epoch.h"
@@ -21,7 +22,6 @@
 #include "session/shared/server.h"
 
 enum {
-    EVENTS_MAX = 256,              /* The most ready sockets handled in one iteration. */
     STOP_MS = 5000,                /* How long a stopping loop waits for clients to read. */
     TRACKING_EVICTIONS_MAX = 1000, /* The most tracked keys evicted in one iteration. */
 };
@@ -31,15 +31,13 @@ static struct bzs_connection *first_of(const struct bzs_link *list) {
 }
 
 static void handle(struct bzs_loop *loop, const struct epoll_event *event) {
-    if (event->data.ptr == loop) {
-        eventfd_t count;
-        (void)eventfd_read(loop->wake_fd, &count); /* It does not matter if the counter is already 0. */
-    } else if (bzs_listener_has(&loop->acceptor->listener, event->data.ptr)) {
+    if (event->data.ptr == loop)
+        return; /* The wakeup and the timer only end the wait. */
+    if (bzs_listener_has(&loop->acceptor->listener, event->data.ptr))
         bzs_admission_accept(loop, event->data.ptr);
-    } else if (!bzs_forwarding_note_events(loop, event->data.ptr, event->events) &&
-               !bzs_balance_before_serving(loop, event->data.ptr)) {
+    else if (!bzs_forwarding_note_events(loop, event->data.ptr, event->events) &&
+             !bzs_balance_before_serving(loop, event->data.ptr))
         bzs_receive_event(loop, event->data.ptr, event->events);
-    }
 }
 
 /** Stops accepting, receives the last input, and has each client closed once it has its replies. */
@@ -52,36 +50,6 @@ static void begin_stop(struct bzs_loop *loop) {
     pthread_mutex_unlock(&worker->sessions_mutex);
     for (struct bzs_link *link = worker->sessions.next; link != &worker->sessions; link = link->next)
         bzs_receive_last(loop, bzs_connection_of(BZS_LINK_OWNER(link, struct bzs_session, all)));
-}
-
-/** Returns `wait_ms`, or the milliseconds until `until_ms` if that is sooner. */
-static int64_t sooner(const struct bzs_loop *loop, int64_t wait_ms, int64_t until_ms) {
-    int64_t left_ms = until_ms - loop->worker.tick_ms;
-    return left_ms < wait_ms ? left_ms : wait_ms;
-}
-
-/** Returns the timeout for epoll_wait() in milliseconds, or -1 for no timeout. */
-static int wait_ms(const struct bzs_loop *loop) {
-    const struct bzs_worker *worker = &loop->worker;
-    int64_t wait = INT_MAX;
-    bool gathers = loop->must_sync && !bzs_syncer_is_busy(&worker->server->syncer);
-    bool is_called = atomic_load(&worker->events) != 0; /* A worker that notifies itself is not woken. */
-    bool evicts = bzs_tracking_is_over_limit(&worker->server->hub);
-    if (gathers || is_called || evicts || !bzs_link_is_alone(&loop->runnable))
-        return 0;
-    if (loop->listen_again_ms != 0)
-        wait = sooner(loop, wait, loop->listen_again_ms);
-    if (bzs_sweep_is_due(loop))
-        wait = wait < BZS_SWEEP_MS ? wait : BZS_SWEEP_MS;
-    if (worker->wait_until_ms != INT64_MAX)
-        wait = sooner(loop, wait, worker->wait_until_ms);
-    wait = sooner(loop, wait, loop->blocked.earliest_ms);
-    if (loop->stop_by_ms != 0)
-        wait = sooner(loop, wait, loop->stop_by_ms);
-    if (loop->close_writers_ms != 0)
-        wait = sooner(loop, wait, loop->close_writers_ms);
-    wait = sooner(loop, wait, bzs_forwarding_due_ms(loop));
-    return wait == INT_MAX ? -1 : wait > 0 ? (int)wait : 0;
 }
 
 static void follow(void *user, struct bzs_session *session) {
@@ -114,6 +82,7 @@ static void run_runnable(struct bzs_loop *loop) {
  * clients that those commands have served get their replies in the same iteration.
  */
 static void run_ready(struct bzs_loop *loop, const struct epoll_event *events, int count) {
+    bzs_hangup_note_events(loop, events, count);
     run_runnable(loop);
     for (int i = 0; i < count; i++)
         handle(loop, &events[i]);
@@ -121,6 +90,7 @@ static void run_ready(struct bzs_loop *loop, const struct epoll_event *events, i
     if ((atomic_load_explicit(&loop->worker.events, memory_order_relaxed) & BZS_WORKER_BACKGROUND) != 0)
         run_runnable(loop);
     bzs_forwarding_serve(loop);
+    loop->has_no_hangups = false; /* The rest of the iteration may change what epoll watches. */
 }
 
 /** Writes the log, and then sends or holds the replies of the iteration. */
@@ -138,9 +108,9 @@ static void finish(struct bzs_loop *loop, bool is_drained) {
 static void iterate(struct bzs_loop *loop) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_server *server = worker->server;
-    struct epoll_event events[EVENTS_MAX];
+    struct epoll_event events[BZS_EVENTS_MAX];
     bzs_worker_wake_others(worker); /* The end of the previous iteration may have notified other workers. */
-    int count = epoll_wait(loop->epoll_fd, events, EVENTS_MAX, wait_ms(loop));
+    int count = bzs_wait_for_events(loop, events);
     bzs_counter_add(&worker->counters.iterations, 1);
     bzs_worker_read_clocks(worker);
     int64_t begin_ns = worker->iteration_begin_ns;

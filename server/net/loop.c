@@ -1,9 +1,11 @@
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/timerfd.h>
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "net/hangup.h"
 #include "net/loop.h"
 #include "session/background.h"
 #include "session/dispatch/accounting.h"
@@ -36,9 +38,11 @@ bool bzs_loop_init(struct bzs_loop *loop, struct bzs_server *server, struct bzs_
     loop->read_buffer = malloc(BZS_READ_SIZE + BZS_TRANSFERS_MAX * BZS_SHORT_READ_SIZE);
     loop->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
     loop->wake_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+    loop->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
     loop->ring = server->config->uses_uring ? bzs_ring_create() : NULL;
     return loop->read_buffer != NULL && account != NULL && loop->epoll_fd >= 0 && loop->wake_fd >= 0 &&
-           bzs_loop_watch(loop, loop->wake_fd, EPOLLIN, loop);
+           loop->timer_fd >= 0 && bzs_loop_watch(loop, loop->wake_fd, EPOLLIN | EPOLLET, loop) &&
+           bzs_loop_watch(loop, loop->timer_fd, EPOLLIN | EPOLLET, loop);
 }
 
 void bzs_loop_deinit(struct bzs_loop *loop) {
@@ -54,6 +58,8 @@ void bzs_loop_deinit(struct bzs_loop *loop) {
         close(loop->epoll_fd);
     if (loop->wake_fd >= 0)
         close(loop->wake_fd);
+    if (loop->timer_fd >= 0)
+        close(loop->timer_fd);
     bzs_ring_destroy(loop->ring);
     free(loop->read_buffer);
     bzs_reply_pool_deinit(&loop->buffers);
@@ -93,7 +99,7 @@ bool bzs_loop_add_connection(struct bzs_loop *loop, struct bzs_connection *conne
     session->created_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     session->last_ms = session->created_ms;
     session->unauthenticated_since_ms = session->created_ms;
-    connection->stream.interest = EPOLLIN;
+    connection->stream.interest = BZS_INPUT_EVENTS;
     return join(loop, connection);
 }
 

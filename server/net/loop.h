@@ -4,9 +4,9 @@
  *
  * One iteration (iteration.c) takes these steps:
  *
- *     epoll_wait --> accept (admission.h), receive and run commands (receive.h)
- *                --> write the log, hold or release replies (durability.h)
- *                --> add pushes (delivery.h) --> send replies, close connections (send.h)
+ *     wait (event_wait.h) --> accept (admission.h), receive and run commands (receive.h)
+ *                         --> write the log, hold or release replies (durability.h)
+ *                         --> add pushes (delivery.h) --> send replies, close connections (send.h)
  *
  * All writes of an iteration share one write of the log, and no reply is sent before it. A connection may
  * move to another loop between two iterations (balance.h). Other threads reach a loop through its worker.
@@ -74,7 +74,8 @@ struct bzs_loop {
     /* Constant after initialisation */
     struct bzs_acceptor *acceptor;
     int epoll_fd;
-    int wake_fd;           /**< eventfd */
+    int wake_fd;           /**< An eventfd. It is edge-triggered, so it never has to be read. */
+    int timer_fd;          /**< A timerfd (net/event_wait.h), which is edge-triggered too. */
     char *read_buffer;     /**< ::BZS_READ_SIZE bytes, followed by the buffers of `receive_batch`. */
     struct bzs_ring *ring; /**< NULL if each socket needs its own system call. */
     pthread_t thread;
@@ -90,6 +91,7 @@ struct bzs_loop {
      * iteration.
      */
     int64_t iteration_ms;
+    int64_t timer_ms;             /**< When `timer_fd` expires, or has expired. */
     int64_t swept_ms;             /**< when idle clients were last looked for */
     int64_t stop_by_ms;           /**< When a stopping loop closes the clients that do not read, or 0. */
     int64_t listen_again_ms;      /**< when to accept again after descriptors ran out; 0: accepting */
@@ -99,6 +101,7 @@ struct bzs_loop {
     struct bzs_link held;         /**< The connections with held replies. */
     struct bzs_link mailed;       /**< The subscribers (::bzs_peer) that got pushes in this iteration. */
     struct bzs_mail mail;         /**< the envelopes being delivered */
+    bool has_no_hangups;          /**< Epoll has just reported that no client has hung up (net/hangup.h). */
     bool watches_soft_limits;     /**< a client is above its soft limit of output */
     bool must_write_out;          /**< The log must be written before this iteration's replies are sent. */
     unsigned newly_held;          /**< The number of holds since the last request for a sync. */

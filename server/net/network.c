@@ -1,13 +1,12 @@
 #include "net/network.h"
 
-#include <poll.h>
 #include <sodium.h>
 #include <stdlib.h>
 
 #include "jobs/processors.h"
 #include "net/delivery.h"
 #include "net/forwarding.h"
-#include "net/tunnel.h"
+#include "net/hangup.h"
 #include "session/shared/server.h"
 
 static void take_mail(struct bzs_worker *worker) {
@@ -18,22 +17,12 @@ static void measure(struct bzs_session *session) {
     bzs_connection_update_stats(bzs_connection_of(session));
 }
 
-static bool has_gone(const struct bzs_session *session) {
-    if (session->fd < 0) { /* A forwarded client has a tunnel instead of a socket. */
-        const struct bzs_tunnel *tunnel =
-            BZS_LINK_OWNER(session, const struct bzs_connection, session)->tunnel;
-        return tunnel != NULL && tunnel->has_hung_up;
-    }
-    struct pollfd end = {.fd = session->fd, .events = POLLRDHUP};
-    return poll(&end, 1, 0) > 0;
-}
-
 /** The functions through which a worker uses its loop. */
 static const struct bzs_worker_owner loop_owner = {.session_bytes = sizeof(struct bzs_connection),
                                                    .wake = bzs_loop_wake,
                                                    .take_mail = take_mail,
                                                    .measure = measure,
-                                                   .has_gone = has_gone,
+                                                   .has_gone = bzs_hangup_is_detected,
                                                    .forwarder = &bzs_loop_forwarder};
 
 static bool create_loops(struct bzs_network *network, unsigned count) {

@@ -6,6 +6,7 @@
 #include "net/admission.h"
 #include "net/balance.h"
 #include "net/delivery.h"
+#include "net/hangup.h"
 #include "net/tunnel_follower.h"
 #include "net/tunnel_leader.h"
 #include "session/background.h"
@@ -168,7 +169,7 @@ static void close_connection(struct bzs_loop *loop, struct bzs_connection *conne
 static void update_interest(struct bzs_loop *loop, struct bzs_connection *connection) {
     bool has_output = bzs_connection_sendable(connection) > 0 || connection->stream.has_unsent;
     bool reads = bzs_connection_wants_input(connection) && !bzs_connection_has_backlog(connection);
-    uint32_t interest = (reads ? EPOLLIN : 0u) | (has_output ? EPOLLOUT : 0u);
+    uint32_t interest = (reads ? BZS_INPUT_EVENTS : 0u) | (has_output ? EPOLLOUT : 0u);
     if (interest == connection->stream.interest)
         return;
     /* Epoll reports a reset even without any interest, and would otherwise repeat that in every iteration. */

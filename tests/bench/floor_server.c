@@ -47,7 +47,7 @@ void floor_send(int client, const char *bytes, size_t size) {
 
 static void serve(int fd, floor_respond_fn *respond) {
     char input[FLOOR_INPUT_SIZE + 1];
-    const ssize_t size = read(fd, input, FLOOR_INPUT_SIZE);
+    const ssize_t size = recv(fd, input, FLOOR_INPUT_SIZE, 0);
     if (size <= 0) {
         close(fd);
         return;

@@ -247,6 +247,8 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/net/moving_subscriber blitzdb_server_core)
     blitzdb_add_unit_test(server/net/delivery blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
     blitzdb_add_unit_test(server/net/send blitzdb_server_core)
+    blitzdb_add_unit_test(server/net/event_wait blitzdb_server_core -Wl,--wrap=timerfd_settime,--wrap=epoll_wait)
+    blitzdb_add_unit_test(server/net/hangup blitzdb_server_core -Wl,--wrap=poll)
     blitzdb_add_unit_test(server/net/connection blitzdb_server_core)
     blitzdb_add_unit_test(server/net/many_blocked blitzdb_server_core
                           -Wl,--wrap=bzs_stream_is_ready,--wrap=bzs_stream_waits_are_equal,--wrap=bzs_session_poll)

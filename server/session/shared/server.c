@@ -54,7 +54,7 @@ static unsigned reserved_descriptors(const struct bzs_config *config, unsigned w
     unsigned own = OWN_DESCRIPTORS + (config->group.address != NULL ? GROUP_LINKS_MAX : 0);
     unsigned http = BZS_HTTP_DESCRIPTORS + (config->http_console ? BZS_CONSOLE_DESCRIPTORS : 0);
     unsigned tunnel_links = config->group.address != NULL && config->group.forwards ? BZS_MEMBERS_MAX : 0;
-    return own + (3 + tunnel_links) * worker_count + (config->http_port != 0 ? http : 0);
+    return own + (4 + tunnel_links) * worker_count + (config->http_port != 0 ? http : 0);
 }
 
 unsigned bzs_server_allow_clients(const struct bzs_server *server, unsigned wanted, unsigned worker_count) {

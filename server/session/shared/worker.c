@@ -69,6 +69,10 @@ void bzs_worker_enter(struct bzs_worker *worker) {
     bzs_locale_use_plain();
 }
 
+bool bzs_worker_is_current(const struct bzs_worker *worker) {
+    return worker == current;
+}
+
 void bzs_worker_notify(struct bzs_worker *worker, unsigned events) {
     atomic_fetch_or(&worker->events, events);
     if (current == NULL || current->server != worker->server) {

@@ -178,6 +178,9 @@ static inline void bzs_worker_take_mail(struct bzs_worker *worker) {
 /** Makes `worker`, which may be NULL, the worker of the calling thread. */
 void bzs_worker_enter(struct bzs_worker *worker);
 
+/** Returns true if `worker` is the worker of the calling thread. */
+bool bzs_worker_is_current(const struct bzs_worker *worker);
+
 /**
  * Notifies a worker of ::bzs_worker_events. Any thread may call this. If the caller is another worker, the
  * wakeup is delayed until the end of the caller's iteration, so that several notifications cost one wakeup.
