@@ -10,13 +10,13 @@ void bzs_hangup_note_events(struct bzs_loop *loop, const struct epoll_event *eve
     for (int i = 0; i < count; i++)
         reported |= events[i].events;
     const bool is_complete = count >= 0 && count < BZS_EVENTS_MAX;
-    loop->has_no_hangups = is_complete && (reported & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) == 0;
+    loop->knows_all_connected = is_complete && (reported & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) == 0;
 }
 
 /** Returns true if the last epoll_wait() of this thread is recent, and would have reported the hangup. */
 static bool is_known_to_be_open(const struct bzs_connection *connection) {
     struct bzs_worker *worker = connection->session.worker;
-    return bzs_worker_is_current(worker) && bzs_loop_of(worker)->has_no_hangups &&
+    return bzs_worker_is_current(worker) && bzs_loop_of(worker)->knows_all_connected &&
            (connection->stream.interest & EPOLLRDHUP) != 0 &&
            bzs_cycle_clock_read(&worker->clock) - worker->iteration_begin_ns < BZS_HANGUP_REPORT_NS;
 }

@@ -13,8 +13,9 @@
 #include "net/loop.h"
 
 enum {
-    BZS_INPUT_EVENTS = EPOLLIN | EPOLLRDHUP, /**< The epoll events of a client whose input is being read. */
-    /** Epoll's report is trusted for this long. A hangup in that time looks like a slightly slower network.
+    /**
+     * Epoll's report is trusted for this long after the loop has read its clock. A client that hangs up in
+     * that time can lose an element, as it can while the reply is on its way.
      */
     BZS_HANGUP_REPORT_NS = 100000,
 };

@@ -90,7 +90,7 @@ static void run_ready(struct bzs_loop *loop, const struct epoll_event *events, i
     if ((atomic_load_explicit(&loop->worker.events, memory_order_relaxed) & BZS_WORKER_BACKGROUND) != 0)
         run_runnable(loop);
     bzs_forwarding_serve(loop);
-    loop->has_no_hangups = false; /* The rest of the iteration may change what epoll watches. */
+    loop->knows_all_connected = false; /* The rest of the iteration may change what epoll watches. */
 }
 
 /** Writes the log, and then sends or holds the replies of the iteration. */

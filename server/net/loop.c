@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "net/hangup.h"
 #include "net/loop.h"
 #include "session/background.h"
 #include "session/dispatch/accounting.h"

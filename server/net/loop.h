@@ -17,6 +17,7 @@
 #include <pthread.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/epoll.h>
 
 #include "base/deadlines.h"
 #include "base/link.h"
@@ -28,6 +29,9 @@
 
 struct bzs_acceptor;
 struct bzs_tunnel_link;
+
+/** The epoll events of a client whose input is being read. */
+enum { BZS_INPUT_EVENTS = EPOLLIN | EPOLLRDHUP };
 
 /** The most bytes received from one connection in one iteration. */
 #define BZS_READ_SIZE ((size_t)64 * 1024)
@@ -101,7 +105,7 @@ struct bzs_loop {
     struct bzs_link held;         /**< The connections with held replies. */
     struct bzs_link mailed;       /**< The subscribers (::bzs_peer) that got pushes in this iteration. */
     struct bzs_mail mail;         /**< the envelopes being delivered */
-    bool has_no_hangups;          /**< Epoll has just reported that no client has hung up (net/hangup.h). */
+    bool knows_all_connected;     /**< Epoll has just reported that no client has hung up (net/hangup.h). */
     bool watches_soft_limits;     /**< a client is above its soft limit of output */
     bool must_write_out;          /**< The log must be written before this iteration's replies are sent. */
     unsigned newly_held;          /**< The number of holds since the last request for a sync. */

@@ -6,7 +6,6 @@
 #include "net/admission.h"
 #include "net/balance.h"
 #include "net/delivery.h"
-#include "net/hangup.h"
 #include "net/tunnel_follower.h"
 #include "net/tunnel_leader.h"
 #include "session/background.h"
