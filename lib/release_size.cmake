@@ -70,7 +70,8 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
          -fno-partial-inlining -fno-shrink-wrap -fno-tree-slsr -fno-semantic-interposition -fno-guess-branch-probability
          -fno-schedule-insns2 -fno-ira-hoist-pressure -fno-tree-forwprop -fno-forward-propagate -fno-jump-tables
          -fno-tree-ch -fno-cse-follow-jumps -fno-ipa-modref --param=uninlined-function-insns=1
-         --param=logical-op-non-short-circuit=0 -fno-code-hoisting -flive-range-shrinkage -fno-tree-coalesce-vars)
+         --param=logical-op-non-short-circuit=0 -fno-code-hoisting -flive-range-shrinkage -fno-tree-coalesce-vars
+         -fno-tree-loop-im -fno-tree-cselim -fno-tree-phiprop)
     set(dense -fno-align-functions -fno-align-jumps -fno-align-loops -fno-reorder-blocks-and-partition
               -fno-shrink-wrap-separate --param=max-grow-copy-bb-insns=1)
     # On x86, gcc otherwise pads tables to 32 bytes, and expands copies into long inline code.
@@ -131,6 +132,8 @@ foreach(source IN LISTS sources)
         if(NOT name MATCHES "^vector/|^strings/|^query/field_distance")
             list(APPEND smaller ${scalar})
         endif()
+    elseif(name MATCHES "^table/table[.]")
+        list(APPEND smaller ${scalar})
     endif()
     if(NOT is_hot)
         set(smaller ${smallest})

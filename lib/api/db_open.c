@@ -7,6 +7,7 @@
 #include "api/db_read_view.h"
 #include "base/error.h"
 #include "index/indexes.h"
+#include "log/log_append.h"
 #include "os/directory.h"
 #include "os/env_table.h"
 #include "os/path.h"
@@ -75,7 +76,7 @@ static blitzdb_status open_files(struct bzd_core *core, const blitzdb_options *o
     blitzdb_status status = bzd_recover(&request, &core->store, &writer, &core->recovered);
     if (status != BLITZDB_OK)
         return status;
-    status = bzd_log_init(&core->log, &writer, options->log_buffer_bytes, &core->logger);
+    status = bzd_log_init(&core->log, &writer, &core->store.heap, options->log_buffer_bytes, &core->logger);
     if (status != BLITZDB_OK) {
         bzd_wal_writer_close(&writer);
         return bzd_error_set(options->error, status, 0, "making the log");
@@ -90,7 +91,8 @@ static blitzdb_status init_log_in_memory(struct bzd_core *core, const blitzdb_op
     static const uint8_t no_id[BZD_DATABASE_ID_SIZE];
     struct bzd_wal_writer writer;
     bzd_wal_writer_init(&writer, &core->env, NULL, no_id, options->log_segment_bytes);
-    blitzdb_status status = bzd_log_init(&core->log, &writer, options->log_buffer_bytes, &core->logger);
+    blitzdb_status status =
+        bzd_log_init(&core->log, &writer, &core->store.heap, options->log_buffer_bytes, &core->logger);
     if (status != BLITZDB_OK)
         return bzd_error_set(options->error, status, 0, "making the log");
     bzd_log_follow_memory_limit(&core->log, options->memory_limit_bytes);

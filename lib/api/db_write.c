@@ -116,15 +116,17 @@ blitzdb_status blitzdb_set_with(blitzdb *db, const void *key, size_t key_size, c
                : set_checked(db, name, bytes, &options, NULL);
 }
 
-/** Appends the record of a SET if writes are logged. `position_out` receives the position after the record,
- * and is unchanged without a log. */
+/**
+ * Appends the record of a SET if writes are logged. `ref` is the new entry, or 0 if the value is overwritten
+ * in place. `position_out` receives the position after the record, and is unchanged without a log.
+ */
 static inline blitzdb_status append_set(const blitzdb *db, const struct bzd_spot *spot, struct bzd_slice key,
-                                        struct bzd_slice value, uint64_t *position_out) {
+                                        struct bzd_slice value, bzd_ref ref, uint64_t *position_out) {
     if (!db->core->logging)
         return BLITZDB_OK;
     struct bzd_record record = {
         .type = BZD_RECORD_SET, .keyspace = spot->keyspace, .key = key, .value = value};
-    return bzd_txn_log_append(db, &record, position_out);
+    return bzd_txn_log_append_set(db, &record, spot->shard, ref, position_out);
 }
 
 /**
@@ -141,7 +143,7 @@ static blitzdb_status put_at(blitzdb *db, const struct bzd_spot *spot, bzd_ref o
         status = bzd_shard_make_entry(shard, &entry, &ref);
     if (status != BLITZDB_OK)
         return status;
-    status = append_set(db, spot, key, value, position_out);
+    status = append_set(db, spot, key, value, ref, position_out);
     if (status != BLITZDB_OK) {
         bzd_shard_drop_entry(shard, ref);
         return status;
@@ -195,7 +197,7 @@ static __attribute__((noinline)) blitzdb_status set_at(blitzdb *db, const struct
         return may_grow && !has_events(db, shard, ref, block)
                    ? put_at(db, spot, ref, key, value, position_out)
                    : BLITZDB_NOT_FOUND;
-    blitzdb_status status = append_set(db, spot, key, value, position_out);
+    blitzdb_status status = append_set(db, spot, key, value, 0, position_out);
     if (status == BLITZDB_OK) {
         bzd_shard_overwrite(shard, spot->hash, ref, value);
         bzd_shard_count_write(shard);

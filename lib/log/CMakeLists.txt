@@ -9,4 +9,5 @@ target_sources(
             feed.c
             consensus_log.c
             key_positions.c
+            log_append.c
             log.c)

@@ -3,10 +3,7 @@
 #include "base/alloc.h"
 #include "base/error.h"
 
-enum {
-    LARGE_RECORD_BYTES = 256 << 10,
-    GATHER_YIELDS = 16, /* how often a leader gives way before it looks at what was collected */
-};
+enum { GATHER_YIELDS = 16 }; /* how often a leader gives way before it looks at what was collected */
 
 static blitzdb_status status_of(const struct bzd_log *log) {
     return atomic_load_explicit(&log->status, memory_order_relaxed);
@@ -25,10 +22,12 @@ struct bzd_log_waiter {
 };
 
 __attribute__((cold)) blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *writer,
-                                                  uint64_t buffer_limit, const struct bzd_logger *logger) {
+                                                  struct bzd_heap *heap, uint64_t buffer_limit,
+                                                  const struct bzd_logger *logger) {
     memset(log, 0, sizeof *log);
     log->env = writer->env;
     log->logger = logger;
+    log->heap = heap;
     log->buffer_limit = buffer_limit;
     log->writer = *writer;
     bzd_buffer_init(&log->collecting, log->env);
@@ -49,7 +48,16 @@ __attribute__((cold)) blitzdb_status bzd_log_init(struct bzd_log *log, const str
     return status;
 }
 
+/** Drops a reference, if there is one. This may free the value, so `mutex` must not be held. */
+static void release_reference(const struct bzd_log *log, struct bzd_wal_reference *reference) {
+    if (reference->blob != NULL)
+        bzd_string_blob_recycle(log->heap, reference->blob);
+    reference->blob = NULL;
+}
+
 __attribute__((cold)) void bzd_log_deinit(struct bzd_log *log) {
+    release_reference(log, &log->collecting_reference);
+    release_reference(log, &log->group_reference);
     bzd_free(log->env, log->key_positions);
     bzd_wal_writer_close(&log->writer);
     bzd_buffer_deinit(&log->collecting);
@@ -84,95 +92,6 @@ __attribute__((noinline)) void bzd_log_signal(struct bzd_log *log) {
     bzd_condition_signal_all(&log->changed);
 }
 
-/* ---- Appending ---- */
-
-/**
- * Grows a buffer that is mostly unused, and copies only its records. realloc() would copy promised room too,
- * and a long transaction would pay for that again after each write to the file.
- */
-static __attribute__((cold)) blitzdb_status grow_sparse(struct bzd_buffer *buffer, size_t extra) {
-    const size_t needed = buffer->size + extra;
-    const size_t capacity = needed > 2 * buffer->capacity ? needed : 2 * buffer->capacity;
-    uint8_t *data = bzd_alloc(buffer->env, capacity);
-    if (data == NULL)
-        return BLITZDB_NO_MEMORY;
-    memcpy(data, buffer->data, buffer->size);
-    bzd_free(buffer->env, buffer->data);
-    buffer->data = data;
-    buffer->capacity = capacity;
-    return BLITZDB_OK;
-}
-
-/** Makes room for so many bytes beside what is promised. Mutex held. */
-static blitzdb_status make_room(struct bzd_log *log, size_t size) {
-    size_t wanted = log->promised + size;
-    if (status_of(log) == BLITZDB_LOG_FAILED)
-        return BLITZDB_LOG_FAILED;
-    if (log->collecting.size + wanted > BZD_WAL_PAYLOAD_MAX)
-        return BLITZDB_NO_MEMORY; /* others have filled the group: there is room in the next one */
-    if (log->collecting.size + wanted > log->collecting.capacity &&
-        log->collecting.size < log->collecting.capacity / 2)
-        return grow_sparse(&log->collecting, wanted);
-    return bzd_buffer_reserve(&log->collecting, wanted);
-}
-
-blitzdb_status bzd_log_promise(struct bzd_log *log, size_t size) {
-    bzd_log_lock(log);
-    blitzdb_status status = make_room(log, BZD_WAL_GROUP_HEADER_SIZE + size);
-    if (status == BLITZDB_OK)
-        log->promised += size;
-    bzd_log_unlock(log);
-    return status;
-}
-
-void bzd_log_withdraw(struct bzd_log *log, size_t promised) {
-    bzd_log_lock(log);
-    log->promised -= promised;
-    bzd_log_unlock(log);
-}
-
-blitzdb_status bzd_log_append_begin(struct bzd_log *log, size_t size, uint8_t **to_out) {
-    return bzd_log_append_promised(log, 0, size, to_out);
-}
-
-/**
- * Returns where the next record goes, after the header of its WAL group. There is room, and the mutex is
- * held.
- */
-static uint8_t *open_wal_group(struct bzd_log *log, size_t size) {
-    size_t header = log->collecting.size == 0 ? BZD_WAL_GROUP_HEADER_SIZE : 0;
-    log->collecting.size += header;
-    atomic_store_explicit(&log->position, load(&log->position) + header, memory_order_release);
-    if (size > LARGE_RECORD_BYTES)
-        log->large_record_at = load(&log->position);
-    return log->collecting.data + log->collecting.size;
-}
-
-blitzdb_status bzd_log_append_promised(struct bzd_log *log, size_t promised, size_t size, uint8_t **to_out) {
-    bzd_log_lock(log);
-    log->promised -= promised;
-    size_t header = log->collecting.size == 0 ? BZD_WAL_GROUP_HEADER_SIZE : 0;
-    blitzdb_status status = size > BZD_LOG_RECORD_MAX ? BLITZDB_TOO_LARGE : make_room(log, header + size);
-    if (status == BLITZDB_OK)
-        *to_out = open_wal_group(log, size);
-    else
-        bzd_log_unlock(log);
-    return status;
-}
-
-uint8_t *bzd_log_append_anyway(struct bzd_log *log, size_t promised) {
-    bzd_log_lock(log);
-    log->promised -= promised;
-    return open_wal_group(log, promised);
-}
-
-uint64_t bzd_log_group_start(struct bzd_log *log) {
-    bzd_log_lock(log);
-    uint64_t start = load(&log->position) - log->collecting.size;
-    bzd_log_unlock(log);
-    return start;
-}
-
 /* ---- Writing: by one thread at a time, beside a sync ---- */
 
 /** Notes where the files stand and what the log's status is after a step. Mutex held. */
@@ -193,6 +112,8 @@ static void take_group(struct bzd_log *log) {
     struct bzd_buffer empty = log->group;
     log->group = log->collecting;
     log->group_records = log->collecting_records;
+    log->group_reference = log->collecting_reference;
+    log->collecting_reference.blob = NULL;
     log->writer.format = atomic_load_explicit(&log->format, memory_order_relaxed);
     log->collecting = empty;
     log->collecting_records = 0;
@@ -206,8 +127,8 @@ static size_t kept_capacity(const struct bzd_log *log, const struct bzd_buffer *
 /** Writes the group, and repeats that as long as room can be made on a full disk. The mutex is not held. */
 static blitzdb_status write_or_free_space(struct bzd_log *log, blitzdb_error *error) {
     for (;;) {
-        blitzdb_status status =
-            bzd_wal_writer_write(&log->writer, log->group.data, log->group.size, log->group_records, error);
+        blitzdb_status status = bzd_wal_writer_write(&log->writer, log->group.data, log->group.size,
+                                                     log->group_reference, log->group_records, error);
         if (status != BLITZDB_NO_SPACE || log->writer.sync_failed || log->make_room == NULL ||
             !log->make_room(log->make_room_user))
             return status;
@@ -228,7 +149,8 @@ static void request_early_sync(struct bzd_log *log) {
 static blitzdb_status write_group(struct bzd_log *log, blitzdb_error *error) {
     if (log->group.size == 0)
         return BLITZDB_OK;
-    log->rotating = bzd_wal_writer_will_sync(&log->writer, log->group.size);
+    log->rotating =
+        bzd_wal_writer_will_sync(&log->writer, bzd_wal_group_size(log->group.size, log->group_reference));
     while (log->rotating && log->syncing)
         bzd_log_wait(log, 0);
     if (log->rotating && status_of(log) == BLITZDB_LOG_FAILED) { /* by that sync: it must not be repeated */
@@ -237,8 +159,10 @@ static blitzdb_status write_group(struct bzd_log *log, blitzdb_error *error) {
     }
     bzd_log_unlock(log);
     blitzdb_status status = write_or_free_space(log, error);
-    if (status == BLITZDB_OK)
+    if (status == BLITZDB_OK) {
         bzd_buffer_clear(&log->group, log->keep_max);
+        release_reference(log, &log->group_reference);
+    }
     bzd_log_lock(log);
     log->rotating = false;
     log->kept_bytes = kept_capacity(log, &log->collecting) + kept_capacity(log, &log->group);
@@ -492,48 +416,27 @@ __attribute__((cold)) struct bzd_log_mark bzd_log_await(struct bzd_log *log, uin
     return durable;
 }
 
-__attribute__((cold)) blitzdb_status bzd_log_append_nothing(struct bzd_log *log, uint64_t *position_out) {
-    uint8_t *to;
-    blitzdb_status status = bzd_log_append_begin(log, 0, &to);
-    if (status == BLITZDB_OK)
-        *position_out = bzd_log_append_end(log, 0, 0);
-    return status;
-}
-
-/** Appends and writes a group without records, and makes it the end of the file. */
-static blitzdb_status write_seal(struct bzd_log *log, uint64_t *position_out) {
-    blitzdb_status status = bzd_log_append_nothing(log, position_out);
-    if (status == BLITZDB_OK)
-        status = bzd_log_write_out(log, *position_out);
-    if (status == BLITZDB_OK)
-        bzd_wal_writer_trim(&log->writer);
-    return status;
-}
-
-__attribute__((cold)) blitzdb_status bzd_log_seal(struct bzd_log *log, bool *is_sealed_out) {
-    *is_sealed_out = false;
-    blitzdb_status status = bzd_log_sync(log, atomic_load_explicit(&log->position, memory_order_acquire));
-    if (status != BLITZDB_OK)
-        return status;
-    uint64_t position = 0;
-    status = write_seal(log, &position);
-    if (status == BLITZDB_NO_MEMORY || status == BLITZDB_NO_SPACE)
-        return BLITZDB_OK; /* all is on disk; nobody's data depend on the seal */
-    if (status == BLITZDB_OK)
-        status = bzd_log_sync(log, position);
-    *is_sealed_out = status == BLITZDB_OK;
-    return status;
-}
-
-/** Waits for those who write or sync for others, and drops what was not written. Mutex held. */
-static void halt(struct bzd_log *log) {
+/**
+ * Waits for the threads that write or sync, and drops what was not written. The caller holds the mutex, and
+ * later passes `dropped_out` to unlock_and_release().
+ */
+static void halt(struct bzd_log *log, struct bzd_wal_reference dropped_out[2]) {
     while (log->writing || log->committing)
         bzd_log_wait(log, 0);
+    dropped_out[0] = log->collecting_reference;
+    dropped_out[1] = log->group_reference;
+    log->collecting_reference.blob = log->group_reference.blob = NULL;
     bzd_buffer_clear(&log->collecting, 0);
     bzd_buffer_clear(&log->group, 0);
     log->collecting_records = 0;
     log->taken = load(&log->position);
     bzd_wal_writer_close(&log->writer);
+}
+
+static void unlock_and_release(struct bzd_log *log, struct bzd_wal_reference dropped[2]) {
+    bzd_log_unlock(log);
+    release_reference(log, &dropped[0]);
+    release_reference(log, &dropped[1]);
 }
 
 /** Nothing waits any more. Mutex held. */
@@ -544,8 +447,9 @@ static void settle_at(struct bzd_log *log, uint64_t position) {
 
 __attribute__((cold)) blitzdb_status bzd_log_restart(struct bzd_log *log, const char *dir,
                                                      const uint8_t *database_id, blitzdb_error *error) {
+    struct bzd_wal_reference dropped[2];
     bzd_log_lock(log);
-    halt(log);
+    halt(log, dropped);
     log->writer.dir = dir;
     memcpy(log->writer.database_id, database_id, BZD_DATABASE_ID_SIZE);
     blitzdb_status status = bzd_wal_writer_begin_segment(&log->writer, log->taken, error);
@@ -553,7 +457,7 @@ __attribute__((cold)) blitzdb_status bzd_log_restart(struct bzd_log *log, const 
         atomic_store(&log->writer.sync_failed, false);
         settle_at(log, log->taken);
     }
-    bzd_log_unlock(log);
+    unlock_and_release(log, dropped);
     return status;
 }
 
@@ -565,10 +469,11 @@ __attribute__((cold)) void bzd_log_clear(struct bzd_log *log) {
 }
 
 __attribute__((cold)) void bzd_log_stop(struct bzd_log *log) {
+    struct bzd_wal_reference dropped[2];
     bzd_log_lock(log);
-    halt(log);
+    halt(log, dropped);
     settle_at(log, log->taken);
-    bzd_log_unlock(log);
+    unlock_and_release(log, dropped);
 }
 
 __attribute__((cold)) void bzd_log_follow_memory_limit(struct bzd_log *log, uint64_t limit_bytes) {

@@ -6,6 +6,9 @@
  * buffer and never waits for the disk. Later, without shard locks, somebody takes the whole buffer as one
  * group and writes it, while the others fill the next buffer.
  *
+ * log_append.h has the functions that append. A WAL group may refer to a large string of the database instead
+ * of copying it.
+ *
  *     position >= written >= durable          positions count bytes since the database was created
  *
  * Who needs a record durable takes part in a *round*: one thread, the leader, writes what was collected,
@@ -54,11 +57,13 @@ struct bzd_log {
     size_t promised; /**< room in `collecting` that bzd_log_promise() keeps free */
     uint32_t collecting_records;
     uint64_t taken; /**< end of the newest record that is not in `collecting` any more */
-    /** A thread is writing, and it alone uses the three fields below. This is also read without the mutex. */
+    struct bzd_wal_reference collecting_reference; /**< This is an owner of its blob. */
+    /** A thread is writing, and it alone uses the four fields below. This is also read without the mutex. */
     _Atomic bool writing;
     struct bzd_buffer group;
     uint32_t group_records;
-    struct bzd_wal_writer writer;   /**< the leader of a round may sync beside one who writes */
+    struct bzd_wal_reference group_reference; /**< This is an owner of its blob too. */
+    struct bzd_wal_writer writer;             /**< the leader of a round may sync beside one who writes */
     struct bzd_condition changed;   /**< of writing, syncing or rotating, for who waits for one of them */
     bool rotating;                  /**< the one who writes begins a segment: nobody may sync */
     bool syncing;                   /**< the leader syncs: no segment may be begun */
@@ -94,6 +99,7 @@ struct bzd_log {
     /** Frees disk space for a WAL group, or returns false. It may be NULL, and is constant after open. */
     bool (*make_room)(void *user);
     void *make_room_user;
+    struct bzd_heap *heap; /**< The heap of the referenced values. It is constant after init. */
     /* These fields are guarded by `mutex`, and serve replication. */
     struct bzd_log_mark mark; /**< the mark that waits to become durable */
     int64_t durable_ms;       /**< the time of the last mark that became durable */
@@ -104,9 +110,6 @@ struct bzd_log {
     /** One bit for each recent frame, which is set if it was large. Only the buffer's user accesses this. */
     uint16_t large_frames;
 };
-
-/** Largest record, a batch with all it holds included. */
-#define BZD_LOG_RECORD_MAX ((size_t)2 << 30)
 
 /** The capacity that a buffer keeps when it is emptied, unless the memory limit is small. */
 enum { BZD_LOG_KEPT_BYTES = 1024 * 1024 };
@@ -126,9 +129,9 @@ void bzd_log_wait(struct bzd_log *log, uint64_t timeout_ns);
 /** Signals `changed`. The caller holds `mutex`. */
 void bzd_log_signal(struct bzd_log *log);
 
-/** Takes over an open or a fresh writer at its position. */
-blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *writer, uint64_t buffer_limit,
-                            const struct bzd_logger *logger);
+/** Takes over an open or a fresh writer at its position. Referenced values are blocks of `heap`. */
+blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *writer, struct bzd_heap *heap,
+                            uint64_t buffer_limit, const struct bzd_logger *logger);
 /** Closes files and frees; nothing is written. */
 void bzd_log_deinit(struct bzd_log *log);
 
@@ -162,62 +165,6 @@ static inline void bzd_log_need_format(struct bzd_log *log, uint32_t format) {
         continue;
 }
 
-/** Opens the collecting buffer for `size` bytes of one record (or one batch) and holds the log's mutex. */
-blitzdb_status bzd_log_append_begin(struct bzd_log *log, size_t size, uint8_t **to_out);
-
-/**
- * The fast path of bzd_log_append_begin(), for a WAL group that has begun and has room. If it returns NULL,
- * the mutex is not held.
- */
-static inline uint8_t *bzd_log_append_try(struct bzd_log *log, size_t size) {
-    const struct bzd_buffer *buffer = &log->collecting;
-    bzd_spin_mutex_acquire(&log->mutex);
-    size_t end = buffer->size + log->promised + size;
-    if (__builtin_expect(buffer->size > 0 && end <= buffer->capacity && end <= BZD_WAL_PAYLOAD_MAX &&
-                             atomic_load_explicit(&log->status, memory_order_relaxed) == BLITZDB_OK,
-                         1))
-        return buffer->data + buffer->size;
-    bzd_spin_mutex_release(&log->mutex);
-    return NULL;
-}
-
-/**
- * Ends an append, and returns the position after it. `records` counts a BATCH record and each record in the
- * batch.
- */
-static inline uint64_t bzd_log_append_end(struct bzd_log *log, size_t size, uint32_t records) {
-    uint64_t position = atomic_load_explicit(&log->position, memory_order_relaxed) + size;
-    log->collecting.size += size;
-    log->collecting_records += records;
-    atomic_store_explicit(&log->position, position, memory_order_release);
-    if (__builtin_expect(bzd_log_waiting_bytes(log, position) > (int64_t)log->buffer_limit, 0))
-        atomic_store_explicit(&log->is_full, true, memory_order_relaxed);
-    if (__builtin_expect(log->key_positions != NULL, 0))
-        bzd_key_positions_note(log->key_positions,
-                               bzd_slice_of(log->collecting.data + log->collecting.size - size, size),
-                               records, position & BZD_LOG_POSITION_MAX);
-    bzd_spin_mutex_release(&log->mutex);
-    return position;
-}
-
-/**
- * Keeps room for `size` more bytes of a record that is being put together, so that its append cannot fail for
- * lack of memory. NO_MEMORY, LOG_FAILED: it was not kept.
- */
-blitzdb_status bzd_log_promise(struct bzd_log *log, size_t size);
-/** Cancels a promise without appending a record. */
-void bzd_log_withdraw(struct bzd_log *log, size_t promised);
-/** As bzd_log_append_begin(), for a record of at most `promised` bytes; the promise is over, whatever the
- * answer. LOG_FAILED. */
-blitzdb_status bzd_log_append_promised(struct bzd_log *log, size_t promised, size_t size, uint8_t **to_out);
-/**
- * Appends under a promise for a change that has already been made. If the log has failed since the promise,
- * the record is lost or kept together with those before it.
- */
-uint8_t *bzd_log_append_anyway(struct bzd_log *log, size_t promised);
-/** A position from which the log replays to the present: the start of the group being collected. */
-uint64_t bzd_log_group_start(struct bzd_log *log);
-
 /** Waits until the log is with the operating system, or on disk, up to a position. */
 blitzdb_status bzd_log_write_out(struct bzd_log *log, uint64_t position);
 blitzdb_status bzd_log_sync(struct bzd_log *log, uint64_t position);
@@ -226,8 +173,6 @@ blitzdb_status bzd_log_sync(struct bzd_log *log, uint64_t position);
  * then.
  */
 struct bzd_log_mark bzd_log_await(struct bzd_log *log, uint64_t position, uint32_t wait_ms);
-/** Makes sure that a WAL group is being collected, even if it has no records. */
-blitzdb_status bzd_log_append_nothing(struct bzd_log *log, uint64_t *position_out);
 /**
  * Returns true if so many bytes before a position are unwritten that a writer should write them to the file.
  */
@@ -236,10 +181,6 @@ static inline bool bzd_log_wants_relief(const struct bzd_log *log, uint64_t posi
 }
 /** Writes out if much is waiting and nobody else does; does not wait for others. */
 void bzd_log_relieve(struct bzd_log *log);
-
-/** Syncs, then writes an empty group that vouches for everything before it, and syncs that. The group is left
- * out if there is no memory or space for it: nobody's data depend on it, but the log is not sealed then. */
-blitzdb_status bzd_log_seal(struct bzd_log *log, bool *is_sealed_out);
 
 /**
  * Drops what was not written and begins a segment at the present position, in a directory (borrowed until the

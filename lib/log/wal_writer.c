@@ -307,9 +307,24 @@ blitzdb_status bzd_wal_writer_resume(struct bzd_wal_writer *writer, const struct
     return status;
 }
 
-/** Completes the header of a group that goes to the present position. */
+enum { PIECES_MAX = 3 };
+
+/** The bytes of a WAL group: the start of its buffer, the referenced value, and the rest of the buffer. */
+struct pieces {
+    struct bzd_slice all[PIECES_MAX]; /**< Unused ones at the end are empty. */
+};
+
+static struct pieces pieces_of(const uint8_t *group, size_t size, struct bzd_wal_reference reference) {
+    if (reference.blob == NULL)
+        return (struct pieces){{{group, size}}};
+    return (struct pieces){{{group, reference.offset},
+                            bzd_string_blob_value(reference.blob),
+                            {group + reference.offset, size - reference.offset}}};
+}
+
+/** Completes the header of a group of `size` bytes that goes to the present position. */
 static void complete_header(const struct bzd_wal_writer *writer, uint8_t *group, size_t size,
-                            uint32_t record_count) {
+                            const struct pieces *pieces, uint32_t record_count) {
     uint32_t seed = bzd_crc32c_begin(writer->segment_id);
     bzd_put_u32(group + 4, (uint32_t)(size - BZD_WAL_GROUP_HEADER_SIZE));
     bzd_put_u64(group + 8, writer->position);
@@ -318,8 +333,11 @@ static void complete_header(const struct bzd_wal_writer *writer, uint8_t *group,
     bzd_put_u32(group + BZD_WAL_GROUP_CHECK_OFFSET,
                 bzd_crc32c(seed, group + BZD_WAL_GROUP_CHECKED_FROM,
                            BZD_WAL_GROUP_CHECK_OFFSET - BZD_WAL_GROUP_CHECKED_FROM));
-    bzd_put_u32(group,
-                bzd_crc32c(seed, group + BZD_WAL_GROUP_CHECKED_FROM, size - BZD_WAL_GROUP_CHECKED_FROM));
+    uint32_t checksum = bzd_crc32c(seed, group + BZD_WAL_GROUP_CHECKED_FROM,
+                                   pieces->all[0].size - BZD_WAL_GROUP_CHECKED_FROM);
+    for (size_t i = 1; i < PIECES_MAX && pieces->all[i].size > 0; i++)
+        checksum = bzd_crc32c(checksum, pieces->all[i].data, pieces->all[i].size);
+    bzd_put_u32(group, checksum);
 }
 
 /* An empty segment takes any group. */
@@ -365,19 +383,32 @@ static int prepare_space(struct bzd_wal_writer *writer, uint64_t end) {
     return failure != 0 && bzd_status_of_errno(failure) == BLITZDB_NO_SPACE ? 0 : failure;
 }
 
-/** Writes at an offset; if there is no room, again without the spare files. Returns an errno. */
-static int write_or_make_room(const struct bzd_wal_writer *writer, const uint8_t *group, size_t size,
-                              uint64_t offset) {
+/** Writes a WAL group at an offset, and returns an errno. */
+static int write_pieces(const struct bzd_wal_writer *writer, const struct pieces *pieces, uint64_t offset) {
     const blitzdb_env *env = writer->env;
-    int failure = env->write_at(env->user, writer->file, group, size, offset);
-    if (failure != 0 && bzd_status_of_errno(failure) == BLITZDB_NO_SPACE &&
-        bzd_wal_spare_remove_all(env, writer->dir))
-        failure = env->write_at(env->user, writer->file, group, size, offset);
+    int failure = 0;
+    for (size_t i = 0; i < PIECES_MAX && pieces->all[i].size > 0 && failure == 0; i++) {
+        failure = env->write_at(env->user, writer->file, pieces->all[i].data, pieces->all[i].size, offset);
+        offset += pieces->all[i].size;
+    }
     return failure;
 }
 
-blitzdb_status bzd_wal_writer_write(struct bzd_wal_writer *writer, uint8_t *group, size_t size,
-                                    uint32_t record_count, blitzdb_error *error) {
+/** Writes at an offset; if there is no room, again without the spare files. Returns an errno. */
+static int write_or_make_room(const struct bzd_wal_writer *writer, const struct pieces *pieces,
+                              uint64_t offset) {
+    int failure = write_pieces(writer, pieces, offset);
+    if (failure != 0 && bzd_status_of_errno(failure) == BLITZDB_NO_SPACE &&
+        bzd_wal_spare_remove_all(writer->env, writer->dir))
+        failure = write_pieces(writer, pieces, offset);
+    return failure;
+}
+
+blitzdb_status bzd_wal_writer_write(struct bzd_wal_writer *writer, uint8_t *group, size_t buffered_size,
+                                    struct bzd_wal_reference reference, uint32_t record_count,
+                                    blitzdb_error *error) {
+    const struct pieces pieces = pieces_of(group, buffered_size, reference);
+    const size_t size = bzd_wal_group_size(buffered_size, reference);
     BZD_ASSERT(size >= BZD_WAL_GROUP_HEADER_SIZE && size - BZD_WAL_GROUP_HEADER_SIZE <= BZD_WAL_PAYLOAD_MAX);
     blitzdb_status status = BLITZDB_OK;
     if (needs_segment(writer, size))
@@ -387,9 +418,9 @@ blitzdb_status bzd_wal_writer_write(struct bzd_wal_writer *writer, uint8_t *grou
     if (status != BLITZDB_OK)
         return status;
 
-    complete_header(writer, group, size, record_count);
+    complete_header(writer, group, size, &pieces, record_count);
     uint64_t offset = offset_of(writer, writer->position);
-    int failure = write_or_make_room(writer, group, size, offset);
+    int failure = write_or_make_room(writer, &pieces, offset);
     if (failure == 0)
         failure = prepare_space(writer, offset + size);
     if (failure != 0)

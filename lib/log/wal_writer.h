@@ -26,6 +26,18 @@
 #include <blitzdb/status.h>
 
 #include "log/wal_format.h"
+#include "types/string_blob.h"
+
+/** A value that belongs in a WAL group at `offset`, but is not in the group's buffer. */
+struct bzd_wal_reference {
+    struct bzd_string_blob *blob; /**< NULL if the buffer holds the whole WAL group */
+    size_t offset;
+};
+
+/** Returns the size that a WAL group has in the file, if its buffer holds `size` bytes. */
+static inline size_t bzd_wal_group_size(size_t size, struct bzd_wal_reference reference) {
+    return size + (reference.blob != NULL ? reference.blob->size : 0);
+}
 
 /** Where a log ends, as the reader found it. */
 struct bzd_wal_tail {
@@ -91,10 +103,11 @@ bool bzd_wal_writer_wants_early_sync(const struct bzd_wal_writer *writer);
 
 /**
  * Completes the header in the first BZD_WAL_GROUP_HEADER_SIZE bytes of `group` and writes it at the position.
- * Not synced. `size` counts header and payload.
+ * It does not sync. `buffered_size` counts the header and the payload, except for the referenced value.
  */
-blitzdb_status bzd_wal_writer_write(struct bzd_wal_writer *writer, uint8_t *group, size_t size,
-                                    uint32_t record_count, blitzdb_error *error);
+blitzdb_status bzd_wal_writer_write(struct bzd_wal_writer *writer, uint8_t *group, size_t buffered_size,
+                                    struct bzd_wal_reference reference, uint32_t record_count,
+                                    blitzdb_error *error);
 
 /** Syncs the open segment; on success the log is durable up to the position at the call, or further. */
 blitzdb_status bzd_wal_writer_sync(struct bzd_wal_writer *writer, blitzdb_error *error);

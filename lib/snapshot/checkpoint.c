@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include "base/error.h"
+#include "log/log_append.h"
 #include "log/wal_spare.h"
 #include "os/path.h"
 #include "snapshot/collect.h"

@@ -92,9 +92,13 @@ uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record) {
     return (fields & HAS_RANGES) != 0 ? put_ranges(to, record->value) : to;
 }
 
-uint8_t *bzd_record_encode_set_head(uint8_t *to, const struct bzd_record *set) {
-    *to++ = BZD_RECORD_SET;
-    return bzd_put_varint(bzd_put_sized(bzd_put_varint(to, set->keyspace), set->key), set->value.size);
+uint8_t *bzd_record_encode_without_value(uint8_t *to, const struct bzd_record *set) {
+    BZD_ASSERT(set->type == BZD_RECORD_SET || set->type == BZD_RECORD_SET_EXPIRING);
+    *to++ = (uint8_t)set->type;
+    to = bzd_put_varint(bzd_put_sized(bzd_put_varint(to, set->keyspace), set->key), set->value.size);
+    if (set->type == BZD_RECORD_SET_EXPIRING)
+        (void)bzd_put_varint(to, (uint64_t)set->expire_at_ms);
+    return to;
 }
 
 uint8_t *bzd_record_add_range(uint8_t *end, struct bzd_patch patch) {

@@ -187,8 +187,11 @@ static inline bool bzd_record_fits_snapshot(enum bzd_record_type type) {
 size_t bzd_record_size(const struct bzd_record *record);
 /** Encodes a record at `to`, and returns the address after its last byte. */
 uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record);
-/** Writes the bytes of a SET record that precede its value, and returns their end. */
-uint8_t *bzd_record_encode_set_head(uint8_t *to, const struct bzd_record *set);
+/**
+ * Encodes a SET or SET_EXPIRING record without the bytes of its value. Returns the place where they belong,
+ * which is the end of a SET record.
+ */
+uint8_t *bzd_record_encode_without_value(uint8_t *to, const struct bzd_record *set);
 /** Decodes the next record. Returns false if it is not valid. The cursor and `out` must then not be used. */
 bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *out);
 /** Reads a record that this process has encoded or already checked. It does not check the edits. */

@@ -4,7 +4,7 @@
  *
  * Changing the expiry or the key of a large string makes a new entry that shares the blob. The bytes are
  * changed in place only under the write lock of the one key that owns the blob, and never while a reader has
- * pinned it. Any other writer makes a copy first (copy-on-write).
+ * pinned it or the WAL refers to it. Any other writer makes a copy first (copy-on-write).
  */
 #ifndef BZD_STRING_BLOB_H
 #define BZD_STRING_BLOB_H

@@ -94,7 +94,7 @@ static blitzdb_status prepare(const struct direct_write *write, const struct bzd
                                       .key = next->key,
                                       .value = next->value,
                                       .expire_at_ms = next->expire_at_ms};
-    return bzd_txn_log_append(write->db, &record, position_out);
+    return bzd_txn_log_append_set(write->db, &record, spot->shard, has_value ? *ref_out : 0, position_out);
 }
 
 /** Makes the change visible. `ref` is the new entry, or 0 for a change in place. */

@@ -14,7 +14,7 @@ void bzd_large_string_prepare(struct bzd_large_string *large, const blitzdb *db,
         bzd_admit(db, key.size + value.size) != BLITZDB_OK ||
         bzd_buffer_reserve(&head, bzd_record_size(&set) - value.size) != BLITZDB_OK)
         return;
-    head.size = (size_t)(bzd_record_encode_set_head(head.data, &set) - head.data);
+    head.size = (size_t)(bzd_record_encode_without_value(head.data, &set) - head.data);
     const struct bzd_home home = {&core->store.heap, atomic_fetch_add(&core->values, 1) % BZD_HEAP_ARENAS};
     large->blob = bzd_string_blob_create(home, value, value.size);
     if (large->blob != NULL)

@@ -1,6 +1,7 @@
 #include "write/optimistic.h"
 
 #include "base/alloc.h"
+#include "log/log_append.h"
 #include "table/table_lookup.h"
 #include "write/parts_log.h"
 

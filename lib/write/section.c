@@ -1,5 +1,7 @@
 #include "write/section.h"
 
+#include "log/log_append.h"
+
 /* The bracket of a batch: its type and a number. */
 enum { BRACKET_SIZE_MAX = 1 + 10 };
 

@@ -98,6 +98,25 @@ blitzdb_status bzd_txn_log_append(const blitzdb *db, const struct bzd_record *re
     return BLITZDB_OK;
 }
 
+/**
+ * A string to which the log refers must be copied before it is changed, and deleting it frees nothing. Under
+ * a memory limit, that would cause needless evictions and refusals.
+ */
+static bool may_log_by_reference(const blitzdb *db) {
+    return db->section == NULL && !db->core->uses_consensus && !db->core->store.heap.has_memory_limit;
+}
+
+blitzdb_status bzd_txn_log_append_set(const blitzdb *db, const struct bzd_record *set,
+                                      const struct bzd_shard *shard, bzd_ref ref, uint64_t *position_out) {
+    struct bzd_core *core = db->core;
+    if (set->value.size >= BZD_LOG_REFERENCE_BYTES_MIN && ref != 0 && may_log_by_reference(db) &&
+        bzd_txn_log_need_format(db, bzd_record_format_of(set)) == BLITZDB_OK &&
+        bzd_log_append_by_reference(&core->log, set, bzd_entry_blob(bzd_arena_at(shard->arena, ref)),
+                                    position_out))
+        return BLITZDB_OK;
+    return bzd_txn_log_append(db, set, position_out);
+}
+
 blitzdb_status bzd_txn_log_append_removal(struct bzd_core *core, const struct bzd_entry *entry) {
     const struct bzd_record record = {.type = BZD_RECORD_DEL, .keyspace = entry->keyspace, .key = entry->key};
     uint64_t position;

@@ -13,6 +13,7 @@
 #ifndef BZD_TXN_LOG_H
 #define BZD_TXN_LOG_H
 
+#include "log/log_append.h"
 #include "write/section.h"
 
 /**
@@ -47,6 +48,14 @@ void bzd_txn_log_append_end(const blitzdb *db, size_t size, uint32_t count, uint
 blitzdb_status bzd_txn_log_need_format(const blitzdb *db, uint32_t format);
 /** Appends a single record in one step, if logging is on. */
 blitzdb_status bzd_txn_log_append(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out);
+
+/**
+ * Works like bzd_txn_log_append() for a write to one key. Logging must be on. `ref` is the entry that a SET
+ * has created for its value, or else 0. If possible, the log refers to that entry's large string instead of
+ * copying it.
+ */
+blitzdb_status bzd_txn_log_append_set(const blitzdb *db, const struct bzd_record *set,
+                                      const struct bzd_shard *shard, bzd_ref ref, uint64_t *position_out);
 
 /** Appends the DEL record for an entry that is being evicted or has expired. */
 blitzdb_status bzd_txn_log_append_removal(struct bzd_core *core, const struct bzd_entry *entry);

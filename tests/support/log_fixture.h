@@ -76,8 +76,8 @@ static inline blitzdb_status fixture_write(struct log_fixture *fixture, const vo
     if (size > 0)
         memcpy(group + BZD_WAL_GROUP_HEADER_SIZE, payload, size);
     fixture->error.status = BLITZDB_OK;
-    return bzd_wal_writer_write(&fixture->writer, group, BZD_WAL_GROUP_HEADER_SIZE + size, record_count,
-                                &fixture->error);
+    return bzd_wal_writer_write(&fixture->writer, group, BZD_WAL_GROUP_HEADER_SIZE + size,
+                                (struct bzd_wal_reference){}, record_count, &fixture->error);
 }
 
 /** Writes a group of the next `count` numbered records; the numbers count as used only if that works. */

@@ -3,7 +3,7 @@
 
 #include <criterion/criterion.h>
 
-#include "log/log.h"
+#include "log/log_append.h"
 #include "log/wal_reader.h"
 #include "mem_env.h"
 #include "types/record.h"
@@ -31,7 +31,7 @@ static void setup(void) {
     cr_assert_eq(env->make_dir(env->user, LOG_DIR), 0);
     bzd_wal_writer_init(&writer, env, LOG_DIR, database_id, 1 << 20);
     cr_assert_eq(bzd_wal_writer_begin_segment(&writer, 0, NULL), BLITZDB_OK);
-    cr_assert_eq(bzd_log_init(&tested, &writer, 4096, &logger), BLITZDB_OK);
+    cr_assert_eq(bzd_log_init(&tested, &writer, NULL, 4096, &logger), BLITZDB_OK);
 }
 
 static void teardown(void) {

@@ -281,9 +281,9 @@ Test(wal_segment, finds_a_proof_far_away) {
     uint8_t *value = bzd_put_varint(group + 32 + 4, size - 40);
     group[32] = BZD_RECORD_SET;
     group[34] = 1;
-    cr_assert_eq(
-        bzd_wal_writer_write(&fixture.writer, group, (size_t)(value - group) + size - 40, 1, &fixture.error),
-        BLITZDB_OK);
+    cr_assert_eq(bzd_wal_writer_write(&fixture.writer, group, (size_t)(value - group) + size - 40,
+                                      (struct bzd_wal_reference){}, 1, &fixture.error),
+                 BLITZDB_OK);
     free(group);
     cr_assert_eq(bzd_wal_writer_sync(&fixture.writer, &fixture.error), BLITZDB_OK);
     cr_assert_eq(fixture_write(&fixture, NULL, 0, 0), BLITZDB_OK);

@@ -49,7 +49,9 @@ static void write_golden_groups(struct bzd_wal_writer *writer) {
     struct bzd_record set = {
         .type = BZD_RECORD_SET, .key = bzd_slice_of("a", 1), .value = bzd_slice_of("one", 3)};
     uint8_t *end = bzd_record_encode(group + BZD_WAL_GROUP_HEADER_SIZE, &set);
-    cr_assert_eq(bzd_wal_writer_write(writer, group, (size_t)(end - group), 1, NULL), BLITZDB_OK);
+    cr_assert_eq(
+        bzd_wal_writer_write(writer, group, (size_t)(end - group), (struct bzd_wal_reference){}, 1, NULL),
+        BLITZDB_OK);
     cr_assert_eq(bzd_wal_writer_sync(writer, NULL), BLITZDB_OK);
 
     struct bzd_record batch = {.type = BZD_RECORD_BATCH, .number = 2};
@@ -62,7 +64,9 @@ static void write_golden_groups(struct bzd_wal_writer *writer) {
     end = bzd_record_encode(group + BZD_WAL_GROUP_HEADER_SIZE, &batch);
     end = bzd_record_encode(end, &del);
     end = bzd_record_encode(end, &expiring);
-    cr_assert_eq(bzd_wal_writer_write(writer, group, (size_t)(end - group), 3, NULL), BLITZDB_OK);
+    cr_assert_eq(
+        bzd_wal_writer_write(writer, group, (size_t)(end - group), (struct bzd_wal_reference){}, 3, NULL),
+        BLITZDB_OK);
 }
 
 /* An encoder that changes a byte of the format makes older databases unreadable. */
