@@ -113,6 +113,12 @@ EQUIVALENT = [
         "what is removed then was not named by the MANIFEST before either",
     ),
     (
+        "sync_dir",
+        "swapped-with-remove",
+        ["bzd_manifest_write", "name_snapshot", "replace_log"],
+        "only the second MANIFEST is followed by removals, and the first one already names none of those files",
+    ),
+    (
         "*",
         "*",
         ["begin_in_new_file", "bzd_wal_writer_begin_segment", "bzd_log_restart", "begin_log"],
