@@ -132,7 +132,7 @@ foreach(source IN LISTS sources)
         if(NOT name MATCHES "^vector/|^strings/|^query/field_distance")
             list(APPEND smaller ${scalar})
         endif()
-    elseif(name MATCHES "^table/table[.]")
+    elseif(name MATCHES "^table/table[.]") # Every lookup runs this file, so it gets only these options and `dense`.
         list(APPEND smaller ${scalar})
     endif()
     if(NOT is_hot)

@@ -62,7 +62,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_sync(blitzdb *db);
  * @par Durability
  * what was acknowledged before the call survives the death of the process, not a power failure.
  * @par Complexity
- * one write of what is in the buffer.
+ * linear in the bytes that have not been written yet.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_write_out(blitzdb *db);

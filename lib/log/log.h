@@ -57,12 +57,12 @@ struct bzd_log {
     size_t promised; /**< room in `collecting` that bzd_log_promise() keeps free */
     uint32_t collecting_records;
     uint64_t taken; /**< end of the newest record that is not in `collecting` any more */
-    struct bzd_wal_reference collecting_reference; /**< This is an owner of its blob. */
+    struct bzd_wal_reference collecting_reference; /**< It keeps its blob alive until that is written. */
     /** A thread is writing, and it alone uses the four fields below. This is also read without the mutex. */
     _Atomic bool writing;
     struct bzd_buffer group;
     uint32_t group_records;
-    struct bzd_wal_reference group_reference; /**< This is an owner of its blob too. */
+    struct bzd_wal_reference group_reference; /**< It keeps its blob alive too. */
     struct bzd_wal_writer writer;             /**< the leader of a round may sync beside one who writes */
     struct bzd_condition changed;   /**< of writing, syncing or rotating, for who waits for one of them */
     bool rotating;                  /**< the one who writes begins a segment: nobody may sync */

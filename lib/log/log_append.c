@@ -96,7 +96,7 @@ bool bzd_log_append_by_reference(struct bzd_log *log, const struct bzd_record *s
     BZD_ASSERT(set->value.size == blob->size && log->key_positions == NULL);
     if (bzd_log_append_begin(log, size, &to) != BLITZDB_OK)
         return false;
-    /* A WAL group can refer to only one value. Its header already exists, so nothing has to be undone. */
+    /* A WAL group can refer to only one value. The group's header exists, so nothing has to be undone. */
     if (log->collecting_reference.blob != NULL) {
         bzd_log_unlock(log);
         return false;

@@ -2,10 +2,10 @@
  * @file
  * @brief Writes groups of records to the segments of the log. The group commit is above.
  *
- * The writer knows files and positions, not records: it is given the finished payload of a group with room
- * for the header in front. A failed write leaves the position where it was: the next write goes over what was
- * left. A group that finds the segment full begins the next segment first; a segment holds at least one
- * group, however large.
+ * The writer knows files and positions, not records. It is given a buffer with the payload of a group and
+ * room for its header. One large value of the payload may be outside that buffer. A failed write leaves the
+ * position where it was: the next write goes over what was left. A group that finds the segment full begins
+ * the next segment first; a segment holds at least one group, however large.
  *
  * **Prepared space.** A sync of a file that has grown has to write the file system's journal as well. So
  * while little is written between two syncs, the writer puts zeros behind the group that made the file grow,

@@ -100,7 +100,8 @@ blitzdb_status bzd_txn_log_append(const blitzdb *db, const struct bzd_record *re
 
 /**
  * A string to which the log refers must be copied before it is changed, and deleting it frees nothing. Under
- * a memory limit, that would cause needless evictions and refusals.
+ * a memory limit, that would cause needless evictions and refusals. A reference from before the limit was
+ * set can still cause them, until it has been written.
  */
 static bool may_log_by_reference(const blitzdb *db) {
     return db->section == NULL && !db->core->uses_consensus && !db->core->store.heap.has_memory_limit;

@@ -50,9 +50,9 @@ blitzdb_status bzd_txn_log_need_format(const blitzdb *db, uint32_t format);
 blitzdb_status bzd_txn_log_append(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out);
 
 /**
- * Works like bzd_txn_log_append() for a write to one key. Logging must be on. `ref` is the entry that a SET
- * has created for its value, or else 0. If possible, the log refers to that entry's large string instead of
- * copying it.
+ * Works like bzd_txn_log_append() for a write to a key's value or expiry. Logging must be on. `ref` is the
+ * entry that a SET has created for its value, or else 0. If possible, the log refers to that entry's large
+ * string instead of copying it.
  */
 blitzdb_status bzd_txn_log_append_set(const blitzdb *db, const struct bzd_record *set,
                                       const struct bzd_shard *shard, bzd_ref ref, uint64_t *position_out);

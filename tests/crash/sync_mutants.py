@@ -116,7 +116,8 @@ EQUIVALENT = [
         "sync_dir",
         "swapped-with-remove",
         ["bzd_manifest_write", "name_snapshot", "replace_log"],
-        "only the second MANIFEST is followed by removals, and the first one already names none of those files",
+        "these runs leave no file to remove after the first MANIFEST, and what is removed after the second one is not"
+        " named by the first either",
     ),
     (
         "*",
