@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Appends records to the WAL group that is being collected. log.h writes and syncs the WAL groups.
+ * @brief Appends records to the WAL group that is being collected, and the empty WAL group that marks a clean
+ * close. log.h writes and syncs the WAL groups.
  */
 #ifndef BZD_LOG_APPEND_H
 #define BZD_LOG_APPEND_H
