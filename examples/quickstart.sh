@@ -68,7 +68,8 @@ install_needed() {
 
 # run_cmake [OPTION...]: configures and builds, with all output in build.log.
 run_cmake() {
-    cmake --preset release -DBLITZDB_BUILD_SERVER="$has_server" -DBLITZDB_REQUIRE_FEATURES="$is_complete" "$@" &&
+    cmake --preset release -DBLITZDB_BUILD_SERVER="$has_server" -DBLITZDB_REQUIRE_FEATURES="$is_complete" \
+        -DBLITZDB_BOLT="$uses_bolt" "$@" &&
         CMAKE_BUILD_PARALLEL_LEVEL=${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)} \
             cmake --build --preset release --target blitzdb-installed packages
 } >"$work/build.log" 2>&1
@@ -82,12 +83,14 @@ build() {
     done
     pkg-config --exists libsodium 2>/dev/null && has_server=ON || has_server=OFF
     [ -z "$missing" ] && is_complete=ON || is_complete=OFF
-    echo "The first build takes about eight minutes on two cores, half of them to optimize the server with a profile."
+    $has_bolt >/dev/null && uses_bolt=ON || uses_bolt=OFF
+    echo "The first build takes about ten minutes on two cores, most of them to optimize the server with a profile."
     if ! run_cmake; then
         tail -n 40 "$work/build.log"
-        grep -q 'could not be optimized' "$work/build.log" || fail "the build failed"
+        failed_step=$(grep -oE -e '-DBLITZDB_(PGO|BOLT)=OFF' "$work/build.log" | tail -n 1)
+        grep -qE 'could not be (optimized|reordered)' "$work/build.log" || fail "the build failed"
         echo "The build continues without that optimization."
-        run_cmake -DBLITZDB_PGO=OFF || { tail -n 40 "$work/build.log" && fail "the build failed"; }
+        run_cmake "$failed_step" || { tail -n 40 "$work/build.log" && fail "the build failed"; }
     fi
     [ "$has_server" = OFF ] || "$bin/blitzdb-server" --version
 }
@@ -255,6 +258,7 @@ stop_server() {
 heading "1. What is needed"
 require_toolchain || fail "nothing can be built"
 install_needed
+install_bolt || echo "Without bolt-22, the server takes more CPU time for short requests."
 
 heading "2. Build (cmake --preset release)"
 build

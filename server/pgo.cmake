@@ -3,6 +3,7 @@
 # because their callers use other paths than the server does.
 
 option(BLITZDB_PGO "Optimize blitzdb-server with a profile, which compiles it two more times (needs gcc and python3)" OFF)
+option(BLITZDB_BOLT "With BLITZDB_PGO on x86-64, also reorder the machine code of blitzdb-server (needs BOLT 22)" OFF)
 
 set(training ${PROJECT_SOURCE_DIR}/tests/bench/pgo_training.py)
 # The nested build would lack the flags and the RPATH that a foreign parent project sets outside the cache.
@@ -19,6 +20,23 @@ blitzdb_add_feature(pgo "a server that is optimized with a profile" FOUND ${Pyth
                     PACKAGES python3)
 if(NOT BLITZDB_PGO OR NOT Python3_Interpreter_FOUND)
     return()
+endif()
+
+function(blitzdb_check_bolt_version is_valid program)
+    execute_process(COMMAND ${program} --version OUTPUT_VARIABLE text ERROR_QUIET)
+    if(NOT text MATCHES "LLVM version ([0-9]+)" OR CMAKE_MATCH_1 LESS 22)
+        set(${is_valid} FALSE PARENT_SCOPE)
+    endif()
+endfunction()
+
+set(bolt "")
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND CMAKE_SIZEOF_VOID_P EQUAL 8)
+    find_program(BLITZDB_BOLT_PROGRAM NAMES llvm-bolt-22 llvm-bolt VALIDATOR blitzdb_check_bolt_version)
+    blitzdb_add_feature(bolt "a server whose code is reordered for short requests" FOUND ${BLITZDB_BOLT_PROGRAM}
+                        OPTION BLITZDB_BOLT PACKAGES bolt-22)
+    if(BLITZDB_BOLT AND BLITZDB_BOLT_PROGRAM)
+        set(bolt ${BLITZDB_BOLT_PROGRAM})
+    endif()
 endif()
 
 # The nested build gets the cache of this one, and the environment in which this one has looked for packages.
@@ -61,7 +79,7 @@ add_custom_command(
         ${CMAKE_COMMAND} -Dsource=${PROJECT_SOURCE_DIR} -Dfolder=${folder} -Dgenerator=${CMAKE_GENERATOR}
         -Dc_flags=${CMAKE_C_FLAGS} -Dlinker_flags=${CMAKE_EXE_LINKER_FLAGS_RELEASE} -Dpython=${Python3_EXECUTABLE}
         -Dtraining=${training} -Dprogram=$<TARGET_FILE:blitzdb-server> -Dis_required=${BLITZDB_REQUIRE_FEATURES}
-        -Drelease_flags=${CMAKE_C_FLAGS_RELEASE} -Dmachine_flags=${machine_flags}
+        -Drelease_flags=${CMAKE_C_FLAGS_RELEASE} -Dmachine_flags=${machine_flags} -Dbolt=${bolt}
         -P ${CMAKE_CURRENT_SOURCE_DIR}/pgo_build.cmake
     COMMENT "Optimizing blitzdb-server with a profile, which takes a few minutes (-DBLITZDB_PGO=OFF skips this)"
     VERBATIM)

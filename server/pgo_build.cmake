@@ -1,5 +1,6 @@
 # Builds an instrumented server, trains it, builds the server again with the resulting profile, and replaces `program`
-# with it. pgo.cmake runs this script and defines its variables. If a step fails, the ordinary server stays in place.
+# with it. If `bolt` names a program, that server's code is then reordered. pgo.cmake runs this script and defines its
+# variables. If a step fails, the last working server stays in place.
 cmake_minimum_required(VERSION 4.4)
 
 set(nested ${folder}/build)
@@ -35,7 +36,7 @@ endfunction()
 # -O2. gcc rarely inlines a function into a file with other options, and the profile knows better which code is rare.
 function(build_server flags)
     set(options "-DCMAKE_C_FLAGS=${c_flags} ${flags}" "-DCMAKE_EXE_LINKER_FLAGS_RELEASE=${linker_flags} -fuse-ld=bfd"
-                "-DCMAKE_C_FLAGS_RELEASE=${release_flags} -O2" -DBLITZDB_PGO_NESTED=ON)
+                "-DCMAKE_C_FLAGS_RELEASE=${release_flags} -O2" -DBLITZDB_PGO_NESTED=ON ${ARGN})
     run(${CMAKE_COMMAND} -S ${source} -B ${nested} -G ${generator} -C ${folder}/settings.cmake -DBLITZDB_PGO=OFF
         -DBLITZDB_BUILD_TESTS=OFF -DBLITZDB_BUILD_EXAMPLES=OFF -DBLITZDB_BUILD_DOCS=OFF -DCMAKE_C_COMPILER_LAUNCHER=
         -DCMAKE_COMPILE_WARNING_AS_ERROR=OFF ${options})
@@ -43,18 +44,31 @@ function(build_server flags)
     set(failure "${failure}" PARENT_SCOPE)
 endfunction()
 
+# report_failure(<participle> <option>) says what could not be done to the server, and which option skips that step.
+function(report_failure participle option)
+    if(failure AND is_required)
+        message(FATAL_ERROR "blitzdb-server could not be ${participle}: ${failure}. -D${option}=OFF skips this step.")
+    elseif(failure)
+        message(WARNING "blitzdb-server could not be ${participle}: ${failure}. It works all the same. To try again, delete it.")
+    endif()
+endfunction()
+
+set(steps 3)
+if(bolt)
+    set(steps 4)
+endif()
 file(REMOVE_RECURSE ${nested} ${log})
-message(STATUS "PGO step 1 of 3: building an instrumented server")
+message(STATUS "PGO step 1 of ${steps}: building an instrumented server")
 build_server("-fprofile-generate -fprofile-update=atomic")
 
-message(STATUS "PGO step 2 of 3: training it on loopback")
+message(STATUS "PGO step 2 of ${steps}: training it on loopback")
 run(${python} ${training} ${optimized})
 file(GLOB_RECURSE profiles ${nested}/*.gcda)
 if(NOT failure AND NOT profiles MATCHES "blitzdb-server[.]dir")
     set(failure "the training has left no profile, perhaps because a toolchain file overrides CMAKE_C_FLAGS")
 endif()
 
-message(STATUS "PGO step 3 of 3: building the optimized server")
+message(STATUS "PGO step 3 of ${steps}: building the optimized server")
 string(JOIN " " flags -fprofile-use -Wno-missing-profile -flto=auto -fno-plt ${machine_flags}
     # By default, gcc optimizes for size whatever the training has run rarely or never, which would slow other workloads down.
     -fprofile-partial-training --param=hot-bb-count-ws-permille=1000
@@ -63,7 +77,13 @@ string(JOIN " " flags -fprofile-use -Wno-missing-profile -flto=auto -fno-plt ${m
     # A command passes through many small functions. Inlining them lets the processor fetch its code in sequence.
     --param=max-inline-insns-auto=200 --param=max-inline-insns-single=400 --param=inline-min-speedup=2
     --param=inline-unit-growth=200 --param=large-function-growth=400)
-build_server("${flags}")
+if(bolt)
+    # BOLT splits the functions itself, and needs all relocations. It does not update function pointers with packed ones.
+    string(APPEND linker_flags " -Wl,--emit-relocs,-z,nopack-relative-relocs -T \"${CMAKE_CURRENT_LIST_DIR}/pgo_layout.ld\"")
+    build_server("${flags} -fno-reorder-blocks-and-partition" -DBLITZDB_CAN_PACK_RELOCATIONS=OFF)
+else()
+    build_server("${flags}")
+endif()
 
 execute_process(COMMAND ${program} --version OUTPUT_VARIABLE expected)
 string(REPLACE "-pgo" "+pgo" expected "${expected}")
@@ -73,9 +93,13 @@ if(NOT failure AND NOT output STREQUAL expected)
 endif()
 run(${CMAKE_COMMAND} -E rename ${optimized} ${program})
 file(REMOVE_RECURSE ${nested})
+report_failure(optimized BLITZDB_PGO)
 
-if(failure AND is_required)
-    message(FATAL_ERROR "blitzdb-server could not be optimized: ${failure}. -DBLITZDB_PGO=OFF skips this step.")
-elseif(failure)
-    message(WARNING "blitzdb-server could not be optimized: ${failure}. It works all the same. To try again, delete it.")
+if(bolt AND NOT failure)
+    message(STATUS "PGO step 4 of 4: reordering its code with BOLT")
+    set(reordered ${folder}/blitzdb-server)
+    run(${python} ${CMAKE_CURRENT_LIST_DIR}/pgo_layout.py ${bolt} ${training} ${program} ${reordered})
+    run(${CMAKE_COMMAND} -E rename ${reordered} ${program})
+    file(REMOVE ${reordered})
+    report_failure(reordered BLITZDB_BOLT)
 endif()

@@ -102,6 +102,13 @@ sources_of_machine() {
         awk -v name="$codename" '$3 == "main" && ($2 == name || index($2, name "-") == 1) { print $1, $2 }' | sort -u
 }
 
+has_bolt="command -v llvm-bolt-22"
+
+# Installs BOLT, which the preset release uses on x86-64 (server/pgo.cmake).
+install_bolt() {
+    [ "$(uname -m)" != x86_64 ] || install_missing "bolt-22 $has_bolt"
+}
+
 has_libraft="pkg-config --atleast-version=0.22.1 raft"
 
 # Installs a libraft that is new enough. If the machine's release has none, it comes from the backports at the same

@@ -260,6 +260,7 @@ require_version G++ 16 "$(c++ -dumpfullversion -dumpversion)" || exit 1
 require_version Node.js 26 "$(node -p process.versions.node)" || exit 1
 install_missing "$needed_to_build" || exit 1
 install_libraft || exit 1
+install_bolt || exit 1
 echo "== building $*"
 # The installation reads the terminal instead of the pipe, because sudo may have to ask for a password.
 [ -t 0 ] && input=/dev/tty || input=/dev/null

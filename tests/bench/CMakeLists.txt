@@ -11,6 +11,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 # BlitzDB as a program that takes it in would build it, and its server.
 set(BLITZDB_BUILD_SERVER ON CACHE BOOL "Build blitzdb-server" FORCE)
 set(BLITZDB_PGO ON CACHE BOOL "Optimize blitzdb-server with a profile, as the preset release does")
+set(BLITZDB_BOLT ON CACHE BOOL "Reorder the machine code of blitzdb-server, as the preset release does")
 add_subdirectory(../.. blitzdb)
 find_package(Threads REQUIRED)
 

@@ -2,10 +2,11 @@
 
 The workloads of the sweep send each command by itself. A queue such as BullMQ instead runs dozens of commands on small
 collections in one script, which takes other paths through the server and the library. A queue such as Sidekiq sends
-small transactions and blocking pops, and waits for each reply.
+small transactions and blocking pops. The workers of both kinds are usually blocked when a job arrives.
 """
 
 import hashlib
+from functools import partial
 from typing import Iterator
 
 from sweep.model import Command, Step, Workload
@@ -75,18 +76,39 @@ def digest(script: str) -> str:
     return hashlib.sha1(script.encode()).hexdigest()
 
 
+def add_job(step: Step) -> Command:
+    return ("EVALSHA", digest(ADD), len(KEYS), *KEYS, DATA, OPTIONS, 1800000000000 + step.number)
+
+
+def run_job(step: Step) -> Command:
+    return ("EVALSHA", digest(WORK), len(KEYS), *KEYS, OPTIONS, 1800000000000 + step.number)
+
+
 def scripted_step(step: Step) -> list[Command]:
-    now = 1800000000000 + step.number
-    return [*[("EVALSHA", digest(ADD), len(KEYS), *KEYS, DATA, OPTIONS, now)] * JOBS_PER_STEP,
-            "BZPOPMIN queue:marker 0.001",
-            *[("EVALSHA", digest(WORK), len(KEYS), *KEYS, OPTIONS, now)] * JOBS_PER_STEP]
+    return [*[add_job(step)] * JOBS_PER_STEP, "BZPOPMIN queue:marker 0.001", *[run_job(step)] * JOBS_PER_STEP]
+
+
+def push_job(step: Step) -> list[Command]:
+    return ["SADD queues default", f"LPUSH queue:default {DATA}"]
 
 
 def plain_step(step: Step) -> list[Command]:
-    return ["MULTI", "SADD queues default", f"LPUSH queue:default {DATA}", "EXEC", "BRPOP queue:urgent queue:default 2"]
+    return ["MULTI", *push_job(step), "EXEC", "BRPOP queue:urgent queue:default 2"]
 
 
-def job_queues() -> Iterator[Workload]:
-    yield Workload("scripting", "job-queue", scripted_step, 1, "queues", pipeline=4,
-                   fill=lambda size: [("SCRIPT", "LOAD", ADD), ("SCRIPT", "LOAD", WORK)])
+def load_scripts(size: int) -> list[Command]:
+    return [("SCRIPT", "LOAD", ADD), ("SCRIPT", "LOAD", WORK)]
+
+
+def busy_queues() -> Iterator[Workload]:
+    """Yields queues whose pops always find a job."""
+    yield Workload("scripting", "job-queue", scripted_step, 1, "queues", pipeline=4, fill=load_scripts)
     yield Workload("list", "job-queue", plain_step, 1, "queues", pipeline=1)
+
+
+def idle_queues() -> Iterator[tuple[Workload, Command]]:
+    """Yields the producers of queues that are usually empty, each with the command in which its workers block."""
+    producer = partial(Workload, name="producer", size=1, unit="queues", pipeline=1, clients=1)
+    yield producer("scripting", step=lambda s: [add_job(s), run_job(s)], fill=load_scripts), "BZPOPMIN queue:marker 5"
+    yield producer("list", step=push_job), "BRPOP queue:default 2"
+    yield producer("list", step=lambda s: ["MULTI", *push_job(s), "EXEC"]), "BRPOP queue:urgent queue:default 2"

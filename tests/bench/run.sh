@@ -62,6 +62,7 @@ memcached command -v memcached
 . tests/common.sh
 require_toolchain
 install_missing "$needed"
+install_bolt
 if [ "$wanted" = --group ]; then
     install_missing "etcd-server command -v etcd
 nghttp2-client command -v h2load"

@@ -14,7 +14,7 @@ project="$scratch/a project"
 program="$project/build/bin/blitzdb-server"
 mkdir -p "$project/tests/bench"
 cd "$project"
-cp "$source/server/pgo.cmake" "$source/server/pgo_build.cmake" "$source/lib/features.cmake" .
+cp "$source"/server/pgo* "$source/lib/features.cmake" .
 
 # The program prints a setting and two variables of the environment in which it was configured, in place of its features.
 cat >CMakeLists.txt <<'END'
@@ -29,9 +29,26 @@ if(CMAKE_C_FLAGS MATCHES "^-g -fPIC -fprofile-use")
 endif()
 add_executable(blitzdb-server main.c)
 target_compile_definitions(blitzdb-server PRIVATE SHOWN="${SETTING},$ENV{PKG_CONFIG_PATH},$ENV{FEATURE},${sign}pgo")
+target_link_options(blitzdb-server PRIVATE $<$<NOT:$<STREQUAL:${BLITZDB_CAN_PACK_RELOCATIONS},OFF>>:LINKER:-z,pack-relative-relocs>)
 include(pgo.cmake)
 END
-printf '#include <stdio.h>\nint main(void) { return puts(SHOWN) < 0; }\n' >main.c
+
+# As in the server, a function is reached through a table of pointers, and the stack is unwound through several functions.
+cat >main.c <<'END'
+#include <execinfo.h>
+#include <stdio.h>
+
+static int show(int depth) {
+    void *frames[8];
+    return backtrace(frames, 8) < depth || puts(SHOWN) < 0;
+}
+
+static int (*volatile handlers[])(int) = {show};
+
+int main(void) {
+    return handlers[0](4) ? 3 : 0;
+}
+END
 
 # configure OPTION...
 configure() {
@@ -78,6 +95,24 @@ expect 'the training has left no profile' log
 (export FEATURE=other && build "$working")
 expect_output '/private,,-pgo'
 expect 'the optimized server has other features' log
+
+# BOLT reorders the optimized program, which still works after it has been stripped, and has no executable stack.
+if [ "$(uname -m)" = x86_64 ]; then
+    configure -DBLITZDB_BOLT=ON
+    build "$working"
+    readelf --wide --section-headers --program-headers "$program" >headers
+    expect '.note.bolt_info' headers
+    grep -qE 'GNU_STACK .* RW  ' headers || { cat headers && exit 1; }
+    strip "$program"
+    expect_output '+pgo'
+
+    # If the reordered program fails its last training, the optimized one remains.
+    build "$working; assert sys.argv[-2:] != ['--waves', '1']"
+    expect 'could not be reordered: a step has failed' log
+    expect_output '+pgo'
+    ! readelf --section-headers "$program" | grep bolt_info || exit 1
+    configure -DBLITZDB_BOLT=OFF
+fi
 
 # A failure ends the build if all features are required.
 configure -DBLITZDB_REQUIRE_FEATURES=ON
