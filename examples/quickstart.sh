@@ -49,7 +49,7 @@ libraft-dev $has_libraft"
 install_needed() {
     missing=$(all_missing)
     if [ -z "$missing" ]; then
-        echo "Every package is installed already."
+        echo "Every required package is installed already."
         return
     fi
     if ! can_be_root; then
@@ -62,6 +62,14 @@ install_needed() {
     install_missing "$needed" || fail "the installation failed; these packages are needed: $missing"
     install_libraft || echo "libraft-dev 0.22.1 could not be installed, so the server will not form Raft groups."
     missing=$(all_missing)
+}
+
+# BOLT is optional, and only the profile-guided build with GCC uses it.
+install_optimizer() {
+    case $(${CC:-cc} --version) in
+    *clang*) ;;
+    *) install_bolt || echo "Without bolt-22, the server takes more CPU time for short requests." ;;
+    esac
 }
 
 # ---- Build ----
@@ -258,7 +266,7 @@ stop_server() {
 heading "1. What is needed"
 require_toolchain || fail "nothing can be built"
 install_needed
-install_bolt || echo "Without bolt-22, the server takes more CPU time for short requests."
+install_optimizer
 
 heading "2. Build (cmake --preset release)"
 build

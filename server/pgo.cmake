@@ -19,6 +19,9 @@ find_package(Python3 3.10 COMPONENTS Interpreter QUIET)
 blitzdb_add_feature(pgo "a server that is optimized with a profile" FOUND ${Python3_Interpreter_FOUND} OPTION BLITZDB_PGO
                     PACKAGES python3)
 if(NOT BLITZDB_PGO OR NOT Python3_Interpreter_FOUND)
+    if(BLITZDB_BOLT)
+        message(STATUS "BlitzDB: BLITZDB_BOLT is ignored, because it needs BLITZDB_PGO")
+    endif()
     return()
 endif()
 
@@ -30,8 +33,13 @@ function(blitzdb_check_bolt_version is_valid program)
 endfunction()
 
 set(bolt "")
-if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND CMAKE_SIZEOF_VOID_P EQUAL 8)
-    find_program(BLITZDB_BOLT_PROGRAM NAMES llvm-bolt-22 llvm-bolt VALIDATOR blitzdb_check_bolt_version)
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" OR NOT CMAKE_SIZEOF_VOID_P EQUAL 8
+   OR " ${CMAKE_C_FLAGS} ${CMAKE_EXE_LINKER_FLAGS} ${CMAKE_EXE_LINKER_FLAGS_RELEASE} " MATCHES "[ ,](-s|--strip-all)[ ,]")
+    if(BLITZDB_BOLT)
+        message(STATUS "BlitzDB: BLITZDB_BOLT is ignored, because it needs x86-64 and a linker that keeps the symbols")
+    endif()
+else()
+    find_program(BLITZDB_BOLT_PROGRAM NAMES llvm-bolt-22 llvm-bolt VALIDATOR blitzdb_check_bolt_version NO_CACHE)
     blitzdb_add_feature(bolt "a server whose code is reordered for short requests" FOUND ${BLITZDB_BOLT_PROGRAM}
                         OPTION BLITZDB_BOLT PACKAGES bolt-22)
     if(BLITZDB_BOLT AND BLITZDB_BOLT_PROGRAM)

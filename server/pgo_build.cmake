@@ -46,10 +46,11 @@ endfunction()
 
 # report_failure(<participle> <option>) says what could not be done to the server, and which option skips that step.
 function(report_failure participle option)
+    set(problem "blitzdb-server could not be ${participle}: ${failure}.")
     if(failure AND is_required)
-        message(FATAL_ERROR "blitzdb-server could not be ${participle}: ${failure}. -D${option}=OFF skips this step.")
+        message(FATAL_ERROR "${problem} -D${option}=OFF skips this step.")
     elseif(failure)
-        message(WARNING "blitzdb-server could not be ${participle}: ${failure}. It works all the same. To try again, delete it.")
+        message(WARNING "${problem} It works all the same. Delete it to try again, or skip this step with -D${option}=OFF.")
     endif()
 endfunction()
 

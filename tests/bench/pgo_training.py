@@ -99,7 +99,7 @@ def train_group(program: str, waves: int) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("server", type=lambda path: str(Path(path).absolute()))
-    parser.add_argument("--waves", type=int, default=30, help="the number of requests that each client sends per workload")
+    parser.add_argument("--waves", type=int, default=30, help="the length of each workload, in requests of a pipelining client")
     parser.add_argument("--short-requests", action="store_true", help="run only the job queues and the unpipelined commands")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # The exception stops the servers.

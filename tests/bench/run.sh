@@ -62,7 +62,7 @@ memcached command -v memcached
 . tests/common.sh
 require_toolchain
 install_missing "$needed"
-install_bolt
+install_bolt || echo "Without bolt-22, the server is slower than the one in docs/performance.md."
 if [ "$wanted" = --group ]; then
     install_missing "etcd-server command -v etcd
 nghttp2-client command -v h2load"

@@ -7,6 +7,7 @@ set -eu
 source=$1
 cmake=$2
 command -v gcc >/dev/null || exit 77
+[ "$(uname -m)" != x86_64 ] || command -v llvm-bolt-22 >/dev/null || exit 77
 
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-pgo-XXXXXX")
 trap 'rm -rf "$scratch"' EXIT
@@ -33,20 +34,31 @@ target_link_options(blitzdb-server PRIVATE $<$<NOT:$<STREQUAL:${BLITZDB_CAN_PACK
 include(pgo.cmake)
 END
 
-# As in the server, a function is reached through a table of pointers, and the stack is unwound through several functions.
+# As in the server, a function is reached through a pointer, and the stack is unwound through functions whose error paths
+# the training never runs. BOLT splits these functions, so the index of the unwind tables grows.
 cat >main.c <<'END'
 #include <execinfo.h>
 #include <stdio.h>
 
 static int show(int depth) {
-    void *frames[8];
-    return backtrace(frames, 8) < depth || puts(SHOWN) < 0;
+    void *frames[16];
+    int found = backtrace(frames, 16);
+    if (found < depth)
+        return fprintf(stderr, "only %d of %d frames were found\n", found, depth);
+    return puts(SHOWN) < 0;
 }
 
-static int (*volatile handlers[])(int) = {show};
+static int (*volatile handler)(int) = show;
+
+#define CALLER(name, callee) \
+    __attribute__((noipa)) int name(int depth) { \
+        int result = callee(depth + 1); \
+        return result == 0 ? 0 : fprintf(stderr, #name " has got %d\n", result); \
+    }
+CALLER(fifth, handler) CALLER(fourth, fifth) CALLER(third, fourth) CALLER(second, third) CALLER(first, second)
 
 int main(void) {
-    return handlers[0](4) ? 3 : 0;
+    return first(2) != 0;
 }
 END
 
@@ -102,6 +114,8 @@ if [ "$(uname -m)" = x86_64 ]; then
     build "$working"
     readelf --wide --section-headers --program-headers "$program" >headers
     expect '.note.bolt_info' headers
+    nm "$program" >symbols
+    expect 'first.cold' symbols # Only the profile shows that this part never runs.
     grep -qE 'GNU_STACK .* RW  ' headers || { cat headers && exit 1; }
     strip "$program"
     expect_output '+pgo'
@@ -111,7 +125,10 @@ if [ "$(uname -m)" = x86_64 ]; then
     expect 'could not be reordered: a step has failed' log
     expect_output '+pgo'
     ! readelf --section-headers "$program" | grep bolt_info || exit 1
-    configure -DBLITZDB_BOLT=OFF
+
+    configure -DCMAKE_EXE_LINKER_FLAGS=-s
+    expect 'BLITZDB_BOLT is ignored' log
+    configure -DCMAKE_EXE_LINKER_FLAGS= -DBLITZDB_BOLT=OFF
 fi
 
 # A failure ends the build if all features are required.
